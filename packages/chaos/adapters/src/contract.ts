@@ -59,12 +59,22 @@ export interface EgressSettings {
   readonly ports: readonly number[];
   readonly routes: readonly { readonly host: string; readonly port: number; readonly to: number }[];
   readonly refuses: boolean;
+  /** Holds `PassFile` as JSON. */
+  readonly passFile?: string | undefined;
   readonly logFile: string;
   readonly trustFile?: string | undefined;
 }
 
-/** A line of JSON in `logFile`. A process with an adapter writes its pid once, and an unnamed address before it refuses or dials that. */
-export type EgressLine = { readonly pid: number } | { readonly host: string; readonly port?: number };
+/** The unnamed addresses that pass at present, each as `host:port`. All of loopback is `localhost`. */
+export type PassFile = 'all' | readonly string[];
+
+/**
+ * A line of JSON in `logFile`. A process with an adapter writes its pid once, and an unnamed address before it refuses or dials that.
+ * `isNative`: the address passes now, and native code keeps the connection, so the adapter cannot refuse its later calls.
+ */
+export type EgressLine =
+  | { readonly pid: number }
+  | { readonly host: string; readonly port?: number; readonly isNative?: true };
 
 /** There the processes of one command share their ports. The tool removes it afterwards. */
 export const claimsFolderOf = ({ stacksFile, egress }: Settings): string => `${egress?.logFile ?? stacksFile}.claims`;
@@ -73,8 +83,10 @@ export interface TestSettings {
   /** Of the tool. Every port of this contract is on 127.0.0.1. */
   readonly port: number;
   readonly token: string;
-  /** Calendar time. Cases may not change an older file. */
+  /** Calendar time. Without a sandbox, the work that cases have left in memory may not change an older file. */
   readonly startedAtMs: number;
+  /** The files are a private copy, so cases may change any. Otherwise they may only change those that their process has made. */
+  readonly isSandboxed?: boolean | undefined;
   /** Each has proved to be the run's own. A connection goes to the store whose port it names, or else to the first of its protocol. */
   readonly stores: readonly OwnStore[];
   /** The ports of the run's other services, which cases may call. */
@@ -210,6 +222,9 @@ export interface TestResponse {
   readonly route?: Route | undefined;
 }
 
+/** In a sandbox, cases may not change a larger file, since each reset would have to write it anew. */
+export const MOST_UNDONE_BYTES = 16 * 2 ** 20;
+
 export const MOST_RESPONSE_BYTES = 64 * 1024;
 
 /** The reason why the run cannot go on. The tool has the words. */
@@ -245,9 +260,17 @@ export interface Messages {
   share(message: { readonly fixture?: string | undefined }): Nothing;
   /** While observing: Django has made its test databases, and has closed its connections. The tool may restart the stores. */
   migrated(message: Nothing): Nothing;
-  /** Before a connection to an address outside the run, except in a pause. */
-  dial(message: { readonly target: string }): { readonly isAllowed: boolean };
-  /** Before a test replaces or removes a file, and before a case changes any path. The path is absolute. */
+  /**
+   * Before a connection to an address outside the run, except in a pause.
+   * @param target `host:port`, where all of loopback is `localhost`, or the path of a socket
+   * @param isOfContainers Testcontainers dials it, or has given it to the tests
+   */
+  dial(message: { readonly target: string; readonly isOfContainers?: boolean | undefined }): {
+    readonly isAllowed: boolean;
+  };
+  /** While observing: the tests start a program without an adapter, and its arguments have these URLs. */
+  program(message: { readonly name: string; readonly urls: readonly string[] }): Nothing;
+  /** In a worker without a sandbox: before a test replaces or removes a file, and before a case changes any path. The path is absolute. */
   write(message: { readonly path: string }): Nothing;
 
   /** Before the first connection with these names, or past the proxy. The tool creates a missing database, and in PostgreSQL a missing role. */

@@ -6,6 +6,7 @@ export { readingsOfFiles, variablesInFiles } from './launch/env-files.ts';
 export { storeVariables, variablesOfClients } from './launch/store-variables.ts';
 export {
   adapterVariables,
+  denyingPorts,
   hasAdapterOption,
   prepareScripts,
   serverVariables,

@@ -88,6 +88,7 @@ export function addRunFlags(run: Command): void {
   option('--update-baseline', updateBaselineHelp);
   option('--keep <number>', 'afterwards delete all runs but the newest ones (default: keep all)');
   option('--verbose', 'print each phase and each fault as it happens, all findings in full, and the tables of cases');
+  option('--keep-data', 'keep the data folders of stores and nodes, which are not masked');
   option('--compress', 'store histories and logs with gzip, as history.jsonl.gz');
   option('--strict', 'exit with 3 instead of 0 when an experiment could not run here');
   option('--json', 'print the result, or the plan of --dry-run, as JSON; all other output goes to standard error');

@@ -44,8 +44,8 @@ export type {
   Sync,
 } from './cluster/controls.ts';
 export { CLIENTS, type FileDamage, RuleRefused } from './cluster/controls.ts';
-export type { Egress, EgressControl, UnnamedAddress } from './cluster/egress.ts';
-export type { DeployRequest, Environment, EnvironmentName, Spare } from './cluster/environment.ts';
+export type { Egress, EgressControl, OpenPort, Sandbox, SandboxRequest, UnnamedAddress } from './cluster/egress.ts';
+export type { DeployRequest, Environment, EnvironmentName, OfWorker, Spare } from './cluster/environment.ts';
 export {
   EXTENSION_CONTROLS,
   EXTENSION_HELPERS,

@@ -36,6 +36,7 @@ export {
 } from './processes/identity.ts';
 export { causeIn, endOfOutput, followOutput } from './processes/last-words.ts';
 export { type Launch, settle, standingFor, startService } from './processes/launch.ts';
+export { LogFile, type MaskLog } from './processes/log-file.ts';
 export { isLauncher, mainProcessesOf } from './processes/main-processes.ts';
 export { processesMarked, variableOf } from './processes/marked-processes.ts';
 export { markOf, markVariable } from './processes/marks.ts';

@@ -54,7 +54,7 @@ export function nameOfAddress({ host, port }: Pick<UnnamedAddress, 'host' | 'por
 }
 
 /** The line under `outside` that most likely fits. */
-export function lineFor(address: UnnamedAddress): string {
+export function lineFor(address: Pick<UnnamedAddress, 'host' | 'port'>): string {
   const { port = WEB_PORTS[0]! } = address;
   const known = protocols.find(
     (one) => !WEB_PORTS.includes(port) && [one.port, ...(one.provider?.ports ?? [])].includes(port),

@@ -36,6 +36,7 @@ export { decompressed } from './http/exchange.ts';
 export { leavesOf } from './http/fields.ts';
 export type { Hosting, HostingKind } from './http/hosting.ts';
 export type { WrittenOperation } from './http/operations.ts';
+export { refusesOutsideCalls } from './http/outside.ts';
 export { placeholders } from './http/placeholders.ts';
 export type { RequestTemplate, Step } from './http/request-template.ts';
 export { allHolesOf, holesIn, holesOf } from './http/request-template.ts';

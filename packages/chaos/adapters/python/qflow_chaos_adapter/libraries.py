@@ -1,7 +1,7 @@
 """Lists the hooks. Each loads after its library, so start-up is cheap and gevent can still patch first."""
 
-from . import hooks, pause  # noqa: F401 - `pause` keeps the functions of the system before a test can mock them
-from .guard import shared_files
+from . import hooks, pause, run  # noqa: F401 - `pause` keeps the functions of the system before a test can mock them
+from .guard import programs, shared_files
 
 _HOOKS = {
     "_pytest.config": "runners.pytest:install",
@@ -86,7 +86,10 @@ _HOOKS = {
 
 
 def install() -> None:
-    shared_files.install()
+    if run.shares_files:
+        shared_files.install()
+    if run.is_observing:
+        programs.install()
     for library, names in _HOOKS.items():
         for name in names.split():
             hooks.register(library, name)

@@ -13,10 +13,14 @@ settings: dict[str, Any] = _settings.get("tests", {})
 egress: dict[str, Any] = _settings.get("egress", {})
 logs = (_settings["stacksFile"], egress.get("logFile"), _settings.get("coverage", {}).get("logFile"))
 refuses: bool = egress.get("refuses", False)
+pass_file: str | None = egress.get("passFile")
 # The application may clear its environment later.
 variables = dict(os.environ)
 
 is_observing: bool = settings.get("isObserving", False)
+is_sandboxed: bool = settings.get("isSandboxed", False)
+# Other workers and the developer's own programs use the same files.
+shares_files = bool(settings) and not is_observing and not is_sandboxed
 is_fork = False
 test: str | None = None
 group: str | None = None

@@ -1,12 +1,15 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { parse } from 'dotenv';
 
 type Variables = Readonly<Record<string, string>>;
 type Shell = Readonly<Record<string, string | undefined>>;
 
 /** A later one wins, as with the usual loaders. */
-const ENV_FILES = ['prisma/.env', '.env', '.env.local', '.env.test', '.env.test.local'];
+const ENV_FILES = ['.env', '.env.local', '.env.test', '.env.test.local'];
+
+const FOLDERS_DOWN = 2;
+const NOT_OF_PROJECT = /^(\.|node_modules$|venv$)/;
 
 /** `$NAME`, `${NAME}`, `${NAME:-default}` or `${NAME-default}`. A default may hold references of its own. */
 const reference = /(?<!\\)\$(?:([A-Za-z_]\w*)|\{([\w.]+)(?::?-((?:[^{}]|\{[^{}]*\})*))?\})/g;
@@ -22,10 +25,33 @@ export function readingsOfFiles(directory: string, shell: Shell): readonly Varia
   return [...written, variablesInFiles(directory, shell)];
 }
 
+/**
+ * A later folder wins. python-dotenv searches from the folder of the calling module upwards, so it may end below the folder of the
+ * command, as in `src/shop`, or above it, as at the root of a monorepo.
+ */
+const foldersAround = (directory: string): readonly string[] => [
+  ...foldersBelow(directory, FOLDERS_DOWN),
+  ...foldersDownTo(directory),
+];
+
+const foldersDownTo = (folder: string): readonly string[] =>
+  dirname(folder) === folder ? [folder] : [...foldersDownTo(dirname(folder)), folder];
+
+function foldersBelow(folder: string, depth: number): readonly string[] {
+  try {
+    const entries = depth === 0 ? [] : readdirSync(folder, { withFileTypes: true });
+    const own = entries.filter((entry) => entry.isDirectory() && !NOT_OF_PROJECT.test(entry.name));
+    return own.map(({ name }) => join(folder, name)).flatMap((one) => [...foldersBelow(one, depth - 1), one]);
+  } catch {
+    return [];
+  }
+}
+
 function textsIn(directory: string): readonly string[] {
-  return ENV_FILES.flatMap((file) => {
+  const paths = foldersAround(directory).flatMap((folder) => ENV_FILES.map((file) => join(folder, file)));
+  return paths.filter(existsSync).flatMap((path) => {
     try {
-      return readFileSync(join(directory, file), 'utf8');
+      return readFileSync(path, 'utf8');
     } catch {
       // The project's loader cannot read it either. A folder named `.env` is a virtual environment of Python.
       return [];

@@ -14,8 +14,16 @@ export const adapterVariables = (settings: Settings, own: Readonly<Record<string
   NODE_OPTIONS: [preloadOption(pathOf('node.cjs')), own.NODE_OPTIONS].filter(Boolean).join(' '),
   PYTHONPATH: [pathOf('python'), own.PYTHONPATH].filter(Boolean).join(delimiter),
   // npm's search for updates would count as a refused call of the application.
-  ...(settings.egress?.refuses && { npm_config_update_notifier: 'false' }),
+  ...((settings.egress?.refuses || settings.egress?.passFile || settings.tests) && {
+    npm_config_update_notifier: 'false',
+  }),
 });
+
+/** The words before a command that keep it from these TCP ports. They fail where Linux has no Landlock for ports. */
+export const denyingPorts = (ports: readonly number[]): readonly string[] => [
+  ...['python3', '-I', '-S', pathOf('python/deny_ports.py')],
+  ports.join(),
+];
 
 /** Whether the value of NODE_OPTIONS or PYTHONPATH loads an adapter. A launcher may quote the path in its own way. */
 export const hasAdapterOption = (value: string): boolean => /\/adapters\/(node\.cjs|python)/.test(value);

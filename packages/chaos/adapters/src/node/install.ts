@@ -4,6 +4,7 @@ import { hookHapi } from './clients/hapi.ts';
 import { hookHttp } from './clients/http.ts';
 import { hookKoa } from './clients/koa.ts';
 import { hookEntries } from './entries/install.ts';
+import { followContainerPorts } from './guard/containers.ts';
 import { guardFiles } from './guard/files.ts';
 import { guardProcesses } from './guard/processes.ts';
 import { guardSqlite } from './guard/sqlite.ts';
@@ -46,6 +47,7 @@ export function install(): void {
   hookPostgresJs();
   hookTestcontainers();
 
+  followContainerPorts();
   guardFiles();
   guardProcesses();
   guardSqlite();

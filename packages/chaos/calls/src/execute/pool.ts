@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import { type CaseRun, messageOf } from '@qflow/core';
+import { type CaseRun, messageOf, type OfWorker } from '@qflow/core';
 import type { Application } from '@qflow/systems';
 import { CaseLog } from '../harness/case-log.ts';
 import { Worker } from '../sandbox/tests/worker.ts';
@@ -18,6 +18,8 @@ export function workersOfMachine(testBytes: number): number {
 export class Pool {
   /** The most workers that run at once. */
   size = 1;
+  /** For the deployments of further workers. */
+  ofWorker: OfWorker = {};
   readonly #run: CaseRun;
   readonly #application: Application;
   readonly #log: CaseLog;
@@ -58,7 +60,7 @@ export class Pool {
     const { deployAnother, tell, signal } = this.#run;
     while (deployAnother !== undefined && this.#workers.length < Math.min(shares, this.size)) {
       const name = `worker-${this.#workers.length + 1}`;
-      this.#start((use) => deployAnother(name, use)).catch((thrown) => {
+      this.#start((use) => deployAnother(name, use, this.ofWorker)).catch((thrown) => {
         if (!signal.aborted) tell?.(`Warning: the run goes on with fewer workers, since ${messageOf(thrown)}`);
       });
     }

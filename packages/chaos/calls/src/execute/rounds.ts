@@ -9,6 +9,7 @@ import type { Obstacle } from '../model/untested.ts';
 import type { ObservedTests } from '../observe/tests.ts';
 import type { Offer } from '../plan/planner.ts';
 import type { Given } from '../sandbox/tests/command.ts';
+import type { Confinement } from '../sandbox/tests/confinement.ts';
 import type { Worker } from '../sandbox/tests/worker.ts';
 import { Attempts, type Way } from './attempts.ts';
 import type { Pool } from './pool.ts';
@@ -53,18 +54,23 @@ export class Rounds {
   readonly #attempts: Attempts;
   readonly #tell: (line: string) => void;
   readonly #doubts = new Map<string, Obstacle>();
-  #dialsLeft: number;
-  #count = 0;
+  readonly #confinement: Confinement;
   /** Where pauses break the later tests of a process, a command with fewer tests wastes less. */
   #mostVisits = Number.POSITIVE_INFINITY;
 
-  constructor(pool: Pool, observed: ObservedTests, given: Given, tell: (line: string) => void) {
+  constructor(
+    pool: Pool,
+    observed: ObservedTests,
+    given: Given,
+    confinement: Confinement,
+    tell: (line: string) => void,
+  ) {
     this.#pool = pool;
     this.#observed = observed;
     this.#given = given;
     this.#attempts = new Attempts(observed.tests);
     this.#tell = tell;
-    this.#dialsLeft = observed.dials.count;
+    this.#confinement = confinement;
   }
 
   /** @param hasCases otherwise the visits only make replays */
@@ -76,10 +82,10 @@ export class Rounds {
       // Replays never wait, so they gain nothing from more workers than cores.
       const useful = hasCases ? visits.length : Math.min(availableParallelism(), Math.ceil(stops / PROBES_OF_WORKER));
       const workers = await this.#pool.take(way.isParallel ? useful : 1);
-      const shares = deal(visits, workers.length, this.#observed.tests, hasCases);
+      const shares = deal(visits, workers.length, hasCases);
       work.schedule.progress.workers = shares.length;
 
-      const round = this.#roundOf(work, workers.slice(0, shares.length));
+      const round = this.#roundOf(work);
       const visitors = shares.map((share, place) => new Visitor(workers[place]!, round, share));
       await allOrFirstError(workers.slice(0, shares.length), (worker, place) =>
         this.#runOn(worker, visitors[place]!, shares[place]!, way, work),
@@ -94,22 +100,17 @@ export class Rounds {
     this.#pool.size = 1;
   }
 
-  #roundOf(work: Work, workers: readonly Worker[]): Round {
-    const { dials, tests } = this.#observed;
-    const files = new SharedFiles(workers, (path) => this.useOneWorker(`two workers would change ${path}`));
-    // The first round runs each test at most once, and so makes no more calls than the observed run.
-    const isFirst = this.#count++ === 0;
+  #roundOf(work: Work): Round {
     return {
       taken: new Set(),
-      names: [...tests.keys()],
+      names: [...this.#observed.tests.keys()],
       isSkipped: work.isSkipped,
-      files,
+      files: new SharedFiles((path) => this.useOneWorker(`two workers would change ${path}`)),
+      confinement: this.#confinement,
       doubts: this.#doubts,
-      isLate: () => work.isLate() || files.isSpoilt,
+      isLate: work.isLate,
       onProbe: work.onProbe,
       onObstacle: work.onObstacle,
-      mayDial: () => this.#dialsLeft-- > 0 || (isFirst && dials.count > 0),
-      refundDial: () => void this.#dialsLeft++,
       takesWithoutWrites: ({ carrier }) => !this.#attempts.mayGetPredecessors(carrier),
     };
   }
@@ -120,6 +121,7 @@ export class Rounds {
     // The last way repeats all conditions of the observed run.
     const copy = chosen && this.#observed.copy;
     const { coverage, deadline, ledger } = schedule;
+    worker.instruments.outside.expect(this.#observed.outreach.dialled);
     const source: Source = {
       budget: budgets.brief,
       get abilities() {
@@ -148,7 +150,7 @@ export class Rounds {
       const missed = visit.stops.filter((stop) => !isReached(stop));
       if (missed.length === 0) {
         made += 1;
-        if (!way.isParallel && way.company !== 'all')
+        if (!way.isParallel && way.company !== 'all' && this.#confinement.sandbox === undefined)
           this.useOneWorker('some tests pass alone, and fail beside another worker');
         continue;
       }
@@ -158,15 +160,14 @@ export class Rounds {
         hasDisturbed = true;
         continue;
       }
-      const { obstacle, isFinal } = visitor.whyMissed;
       // The visit's own first pause may be to blame, so the next one does without it.
       if (visitor.hasPausedBefore(missed[0]!) && work.shorten(visit)) continue;
       if (!advanced.has(visit.carrier)) {
         const mayRunAll = missed.some(work.isIndispensable);
-        advanced.set(visit.carrier, !isFinal && this.#attempts.advance(visit.carrier, shares.length === 1, mayRunAll));
+        advanced.set(visit.carrier, this.#attempts.advance(visit.carrier, shares.length === 1, mayRunAll));
       }
       if (!advanced.get(visit.carrier))
-        for (const stop of missed) work.onObstacle(stop, this.#doubts.get(stop.key) ?? obstacle);
+        for (const stop of missed) work.onObstacle(stop, this.#doubts.get(stop.key) ?? visitor.whyMissed);
     }
     this.#mostVisits = hasDisturbed ? Math.max(shares.length, 2 * made) : 2 * this.#mostVisits;
   }

@@ -23,8 +23,6 @@ interface Options {
   msOf(job: Job): number;
   readonly explain?: typeof explain;
   isLost?: Past['isLost'];
-  /** Each request can be reached only once. */
-  readonly hasOnePass?: boolean;
 }
 
 /** Runs the jobs of a plan, for any source and any number of workers. It keeps their outcomes, their time and the progress. */
@@ -58,13 +56,13 @@ export class Schedule {
 
   /** The caller runs all due jobs in each pass. */
   *passes(): Iterable<void> {
-    const { selection, hasOnePass } = this.#options;
+    const { selection } = this.#options;
     if (this.deadline.wasOverAtStart) {
       const { run, log } = this.#instruments;
       run.tell?.(`The observation ${OUTLASTED}, so only the first few cases run.`);
       log.leaveOut('all but the first few cases', `the observation ${OUTLASTED}`);
     }
-    const isDivided = isTimed(selection) && selection.suites.length > 1 && !hasOnePass;
+    const isDivided = isTimed(selection) && selection.suites.length > 1;
     for (const pass of isDivided ? (['races', 'faults'] as const) : [undefined]) {
       if (pass === 'faults' && this.deadline.isOver) return;
       this.#pass = pass;

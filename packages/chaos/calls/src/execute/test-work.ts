@@ -41,20 +41,13 @@ export class TestWork implements Work {
   readonly #foreignKeys = new Map<string, ForeignKey>();
   #planned: { readonly observed: ObservedInTests; readonly plan: Plan } | undefined;
 
-  constructor(
-    instruments: Instruments,
-    requests: TestRequests,
-    filter: Filter,
-    selection: Selection,
-    hasOnePass: boolean,
-  ) {
+  constructor(instruments: Instruments, requests: TestRequests, filter: Filter, selection: Selection) {
     this.#instruments = instruments;
     this.#requests = requests;
     this.#filter = filter;
     this.suites = selection.suites;
     this.schedule = new Schedule(instruments, {
       selection,
-      hasOnePass,
       explain: explainInTests,
       known: () => this.planned.observed.known,
       msOf: (job) => this.forecastOf(job).ms,

@@ -1,6 +1,5 @@
 import { groupsOf } from '../effects/facts.ts';
 import type { Observation } from '../model/observation.ts';
-import type { ObservedTest } from '../observe/observer.ts';
 
 /** The last visits of a round are offered to every worker, so many for each. The first to come takes one, so all end together. */
 const OFFERED_TO_ALL = 8;
@@ -22,16 +21,9 @@ export const visitOf = (stops: readonly Observation[]): Visit => {
  * Gives the visits of each worker. Neighbours stay together, since they share files to load and set-ups.
  * @param takesLong each visit has cases, which cost far more than its test
  */
-export function deal(
-  visits: readonly Visit[],
-  workers: number,
-  tests: ReadonlyMap<string, Pick<ObservedTest, 'writesFiles'>>,
-  takesLong: boolean,
-): readonly (readonly Visit[])[] {
+export function deal(visits: readonly Visit[], workers: number, takesLong: boolean): readonly (readonly Visit[])[] {
   const sorted = visits.toSorted((one, other) => one.stops[0]!.order - other.stops[0]!.order);
-  // Two workers that run such a test would change the same file.
-  const mayRunTwice = ({ carrier }: Visit): boolean => tests.get(carrier ?? '')?.writesFiles === false;
-  const offered = takesLong ? sorted.filter(mayRunTwice).slice(-OFFERED_TO_ALL * workers) : [];
+  const offered = takesLong ? sorted.slice(-OFFERED_TO_ALL * workers) : [];
   const dealt = sorted.filter((visit) => !offered.includes(visit));
   const shares = Array.from({ length: workers }, () => [...offered]);
   let count = 0;

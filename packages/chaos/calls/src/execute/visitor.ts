@@ -1,14 +1,22 @@
 import type { DataCopy } from '@qflow/core';
+import { unnamedIn } from '@qflow/systems';
 import type { Subject } from '../cases/subject.ts';
 import type { Observation, Outcome, Probe } from '../model/observation.ts';
 import type { Obstacle } from '../model/untested.ts';
 import { outcomeOf } from '../observe/observer.ts';
 import type { Given } from '../sandbox/tests/command.ts';
+import type { Confinement } from '../sandbox/tests/confinement.ts';
 import type { Message } from '../sandbox/tests/control.ts';
 import { Pauses } from '../sandbox/tests/pauses.ts';
 import { openCheckpoints } from '../sandbox/tests/stores.ts';
 import { type Announced, endpointOf, type Follower, TestRun } from '../sandbox/tests/test-run.ts';
-import { declinedObstacle, missedObstacle, repeatedCallObstacle } from '../sandbox/tests/wording.ts';
+import {
+  declinedObstacle,
+  failedCommandObstacle,
+  missedObstacle,
+  refusedDialObstacle,
+  refusedDialPart,
+} from '../sandbox/tests/wording.ts';
 import type { Worker } from '../sandbox/tests/worker.ts';
 import type { SharedFiles } from './shared-files.ts';
 import type { Visit } from './visit.ts';
@@ -20,13 +28,11 @@ export interface Round {
   /** The names of the observed tests, in their order. */
   readonly names: readonly string[];
   readonly files: SharedFiles;
+  readonly confinement: Confinement;
   /** By the key of a stop: the obstacle that holds unless a later round gets further. */
   readonly doubts: Map<string, Obstacle>;
   isSkipped(endpoint: string): boolean;
   isLate(): boolean;
-  mayDial(): boolean;
-  /** Takes back a connection that has carried no call. */
-  refundDial(): void;
   /** Takes a replay that matches its observation, and gives the subjects that are due in this pause. */
   onProbe(probe: Probe, pauses: Pauses, worker: Worker): AsyncIterable<Subject>;
   /** For a request that no further run will make testable. */
@@ -66,11 +72,9 @@ export class Visitor implements Follower {
   /** The stop of the first pause. */
   #firstPause: Observation | undefined;
   #hasRunCases = false;
+  /** The last address outside the run that its command has tried. */
   #refusedDial: string | undefined;
-  /** The last address that a test has dialled after a pause. */
-  #lateDial: string | undefined;
-  /** The remaining visits need a new process. */
-  #isSpent = false;
+  readonly #ofContainers = new Set<string>();
   #begun = 0;
   #pauses: Pauses | undefined;
   #command: TestRun | undefined;
@@ -88,6 +92,8 @@ export class Visitor implements Follower {
   /** A test stays paused until the engine asks for the next subject. */
   async *subjects(given: Given, copy: DataCopy | undefined): AsyncIterable<Subject> {
     const { server, instruments } = this.#worker;
+    const { closedPorts, sandbox: wanted } = this.#round.confinement;
+    const sandbox = wanted && (await this.#worker.sandboxFor(wanted));
     const stores = await this.#worker.freshStores(copy);
     const checkpoints = await openCheckpoints(instruments.application, instruments.run.cluster);
     const pauses = new Pauses(server, checkpoints);
@@ -95,8 +101,12 @@ export class Visitor implements Follower {
     this.#pauses = pauses;
     this.#command = command;
     try {
-      for await (const announced of command.pauses({ ...given, isMigrated: copy !== undefined })) {
-        await this.#round.files.beforePause(this.#worker);
+      for await (const announced of command.pauses({
+        ...given,
+        sandbox,
+        closedPorts,
+        isMigrated: copy !== undefined,
+      })) {
         if (this.isLate()) return;
         const onOpenTransaction = () => this.onDeclined(announced, { cause: 'transaction' });
         try {
@@ -109,7 +119,7 @@ export class Visitor implements Follower {
       }
       for (const { what, why } of checkpoints.timeline.leftOut) instruments.log.leaveOut(what, why);
     } finally {
-      await Promise.all([checkpoints.timeline.close(), this.#round.files.leave(this.#worker)]);
+      await Promise.all([checkpoints.timeline.close(), this.#readRefusals()]);
     }
   }
 
@@ -118,10 +128,12 @@ export class Visitor implements Follower {
     return this.#firstPause !== undefined && this.#firstPause.order < order;
   }
 
-  /** The likely reason why its tests have missed a stop. `isFinal`: no other way to run them helps. */
-  get whyMissed(): { readonly obstacle: Obstacle; readonly isFinal: boolean } {
-    if (this.#refusedDial !== undefined) return { obstacle: repeatedCallObstacle(this.#refusedDial), isFinal: true };
-    return { obstacle: missedObstacle(this.#command?.lateRefusal), isFinal: false };
+  /** The likely reason why its tests have missed a stop. */
+  get whyMissed(): Obstacle {
+    const { exit, lateRefusal } = this.#command ?? {};
+    if (this.#refusedDial !== undefined && lateRefusal === undefined) return refusedDialObstacle(this.#refusedDial);
+    if (this.#round.confinement.sandbox && this.#begun === 0 && exit?.code) return failedCommandObstacle(exit.summary);
+    return missedObstacle(lateRefusal);
   }
 
   nameOf(test: string): string {
@@ -159,27 +171,32 @@ export class Visitor implements Follower {
     this.#giveUp(key, declinedObstacle(message));
   }
 
-  dial({ target }: Message<'dial'>) {
-    if (this.#isSpent) return { isAllowed: false };
-    const isAllowed = this.#round.mayDial();
-    if (!isAllowed) this.#refusedDial = target;
-    else if (this.#firstPause !== undefined) this.#lateDial = target;
-    return { isAllowed };
+  dial({ target, isOfContainers }: Message<'dial'>) {
+    if (isOfContainers) this.#ofContainers.add(target);
+    return { isAllowed: !this.#refuses(target) };
   }
 
-  /** After cases, Node.js may connect, and its guard then refuses the call. Further tests of this process would waste more connections. */
-  onRefused({ target, isAfterCases }: Message<'refused'>): void {
-    if (!isAfterCases || target !== this.#lateDial) return;
-    this.#round.refundDial();
-    this.#isSpent = true;
-  }
-
-  write({ path }: Message<'write'>): Promise<void> {
-    return this.#round.files.claim(path, this.#worker);
+  write({ path }: Message<'write'>): void {
+    this.#round.files.claim(path, this.#worker);
   }
 
   isLate(): boolean {
-    return this.#isSpent || this.#round.isLate();
+    return this.#round.isLate();
+  }
+
+  #refuses(target: string): boolean {
+    if (this.#ofContainers.has(target) || !this.#round.confinement.isForeign(target)) return false;
+    this.#refusedDial = target;
+    const { what, why } = refusedDialPart(target);
+    this.#worker.instruments.log.leaveOut(what, why);
+    return true;
+  }
+
+  /** The sandbox also knows the connections that no adapter has seen. */
+  async #readRefusals(): Promise<void> {
+    const { application, run } = this.#worker.instruments;
+    if (!this.#round.confinement.sandbox || run.signal.aborted) return;
+    for (const { host, port } of await unnamedIn(application, run.cluster)) this.#refuses(`${host}:${port ?? 443}`);
   }
 
   #giveUp(key: string, obstacle: Obstacle): void {

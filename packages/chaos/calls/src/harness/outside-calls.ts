@@ -33,14 +33,17 @@ export class OutsideCalls {
     this.#outside = application.hosting.outsideOf?.(run.cluster);
   }
 
-  /** Lets calls pass to the hosts with `record` while the user's tests run. @throws Error where replays could reach the outside */
+  /** Lets calls pass while the user's tests run: to the hosts with `record`, or without `outside` to all. @throws Error where replays could reach the outside */
   async record<Result>(runTests: () => Promise<Result>): Promise<Result> {
+    const { egress } = this.#run.cluster;
     this.#outside?.setRecording(true);
+    await egress?.pass(true);
     const over = new AbortController();
     if (this.#application.requests.outside === undefined) this.#scan(over.signal).catch(() => undefined);
     const result = await runTests().finally(() => {
       this.#outside?.setRecording(false);
       over.abort();
+      return egress?.pass(false);
     });
     await this.warn();
     const why = await whyUnguarded(this.#application, this.#run.cluster);
@@ -66,6 +69,11 @@ export class OutsideCalls {
     }
   }
 
+  /** The tests dial these addresses without any case, as a thread may do at any time. @param addresses each as `host:port` */
+  expect(addresses: Iterable<string>): void {
+    for (const address of addresses) this.#usual.add(`${this.#run.cluster.nodes[0]!.name} ${address}`);
+  }
+
   /** Before a rewind or a new item. The result tells the first call since then that had no proper answer. */
   begin(): () => Explained | undefined {
     const { provider, misses } = this.#outside ?? {};
@@ -76,7 +84,7 @@ export class OutsideCalls {
 
   /** Runs one attempt of a case. A refusal that only cases meet, such as that of a refund, would pass for a bug. @throws Unanswered */
   async during<Result>(attempt: () => Promise<Result>): Promise<Result> {
-    if (this.#application.requests.outside === undefined) return attempt();
+    if (!this.#application.hosting.refusesOutside) return attempt();
     for (const { key } of await this.#newRefusals()) this.#usual.add(key);
     const missed = this.begin();
     const attempted = attempt();
@@ -100,7 +108,7 @@ export class OutsideCalls {
   async #newRefusals() {
     const all = await unnamedIn(this.#application, this.#run.cluster);
     const fresh = all
-      .map((one) => ({ ...one, key: `${one.node} ${one.host} ${one.port}` }))
+      .map((one) => ({ ...one, key: `${one.node} ${one.host}:${one.port}` }))
       .filter(({ key, attempts }) => attempts !== this.#attempts.get(key));
     for (const { key, attempts } of fresh) this.#attempts.set(key, attempts);
     return fresh;

@@ -1,6 +1,4 @@
 import { readFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, sep } from 'node:path';
 import type { DataCopy } from '@qflow/core';
 import { socketsOf, socketTable } from '@qflow/host';
 import { reportsError } from '@qflow/systems';
@@ -20,6 +18,7 @@ import type { OwnStores } from '../sandbox/tests/stores.ts';
 import { type Announced, endpointOf, type Follower } from '../sandbox/tests/test-run.ts';
 import type { Statement } from '../trace/statement.ts';
 import { CallLog } from './call-log.ts';
+import { Outreach } from './outreach.ts';
 import { counted } from './wording.ts';
 
 /** The memory of the test process is read after so many tests. */
@@ -29,7 +28,6 @@ export interface ObservedTest {
   readonly file: string;
   outcome?: Message<'end'>['outcome'];
   hasRequest: boolean;
-  writesFiles: boolean;
   /** Its calls outside of invocations and shared set-ups. */
   readonly calls: Statement[];
 }
@@ -54,8 +52,7 @@ export class Observer implements Follower {
   readonly failures = new Map<string, string | undefined>();
   /** The stores to which an adapter has led a connection. */
   readonly called = new Set<string>();
-  /** The connections to addresses outside the run. */
-  readonly dials: { count: number; first?: string } = { count: 0 };
+  readonly outreach = new Outreach();
   /** The ids of the functions that have called a store inside a request or a task. */
   readonly functionsOfEntries = new Set<string>();
   /** A process that has run a function while it had only an embedded database. */
@@ -89,7 +86,7 @@ export class Observer implements Follower {
       this.#closeRequest();
       this.#noteFunctions(this.tests.size === 0);
       this.#ofApplication.add(pid);
-      this.#test = this.tests.get(test) ?? { file, hasRequest: false, writesFiles: false, calls: [] };
+      this.#test = this.tests.get(test) ?? { file, hasRequest: false, calls: [] };
       this.tests.set(test, this.#test);
       this.#collectOutsideRequests();
     },
@@ -124,16 +121,13 @@ export class Observer implements Follower {
     },
   };
 
-  dial({ target }: Message<'dial'>) {
-    this.dials.count += 1;
-    this.dials.first ??= target;
+  dial(message: Message<'dial'>) {
+    this.outreach.onDial(message);
     return { isAllowed: true };
   }
 
-  write({ path }: Message<'write'>): void {
-    // A folder there mostly has a random name, so another worker gets another one.
-    const isTemporary = dirname(path).startsWith(tmpdir() + sep);
-    if (this.#test !== undefined && !isTemporary && this.#openFixtures === 0) this.#test.writesFiles = true;
+  program(message: Message<'program'>): void {
+    this.outreach.onProgram(message);
   }
 
   wants(announced: Announced): boolean {
@@ -153,6 +147,7 @@ export class Observer implements Follower {
   async onResponse(announced: Announced, response: Message<'response'>): Promise<void> {
     if (announced === this.#open?.announced) this.#closeRequest(response);
     for (const code of response.functions ?? []) this.functionsOfEntries.add(code);
+    await this.outreach.scan(announced.pid);
     if (this.#ofApplication.has(announced.pid)) return;
     // A native client, such as Prisma's engine, connects past the adapter.
     const ports = this.#stores.addresses.map(({ proxiedPort }) => proxiedPort);

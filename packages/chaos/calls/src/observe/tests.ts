@@ -20,7 +20,7 @@ import { Observer } from './observer.ts';
 const MOST_NAMED = 3;
 
 /** All that one run of the tests without a pause has shown. */
-export interface ObservedTests extends Pick<Observer, 'tests' | 'dials' | 'copy' | 'peakBytes'> {
+export interface ObservedTests extends Pick<Observer, 'tests' | 'outreach' | 'copy' | 'peakBytes'> {
   /** Those of the tests that have not failed. */
   readonly observations: readonly Observation[];
   /** The endpoints of all tests. */
@@ -55,7 +55,7 @@ export async function observeTests(
   const command = new TestRun(worker.server, stores, observer);
   const observe = () => observer.calls.during(command.pauses({ ...given, isObserving: true }).next());
   // The workers get the answers that the providers give now.
-  await (application.requests.outside?.some(({ records }) => records) ? outside.record(observe) : observe());
+  await outside.record(observe);
 
   const seen = observer.conclude();
   const all = entriesAmong(seen, observer.functionsOfEntries, guesses);
@@ -94,7 +94,7 @@ export async function observeTests(
   const isSound = ({ carrier }: Observation): boolean => carrier === undefined || !failed.includes(carrier);
   return {
     tests,
-    dials: observer.dials,
+    outreach: observer.outreach,
     copy: observer.copy,
     peakBytes: observer.peakBytes,
     observations: all.filter(isSound),

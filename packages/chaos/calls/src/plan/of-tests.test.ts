@@ -47,7 +47,7 @@ function plannedFor(tests: readonly Test[], selection: Partial<Selection> = {}, 
   const filter = new Filter({ suites: ['races'], ...selection }, undefined, affected && new Set(affected));
   const requests = new TestRequests(
     all.map(({ observation }, order) => ({ ...observation, order })),
-    { filter, skip: [], hasRaces: true, baseline: undefined, isPartial: false, names: [], takesFirst: false },
+    { filter, skip: [], hasRaces: true, baseline: undefined, isPartial: false, names: [] },
   );
   const replays = { probes: new Map<string, Probe>(), obstacles: new Map() };
   for (const { key } of requests.toProbe(replays, []))

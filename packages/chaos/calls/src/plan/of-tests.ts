@@ -12,17 +12,7 @@ import type { Filter } from './filter.ts';
 import { Usage } from './noise.ts';
 import { type Observed, type Planned, plannedPath, type Untestable } from './observed.ts';
 import { nameOfPath, type Path, Paths, pathWith, type Samples } from './paths.ts';
-import {
-  byName,
-  byOrder,
-  type Group,
-  groupsIn,
-  knownIn,
-  mayBeLent,
-  probesIn,
-  probesOfLimits,
-  probesOfPairs,
-} from './probes.ts';
+import { byName, type Group, groupsIn, knownIn, mayBeLent, probesIn, probesOfLimits, probesOfPairs } from './probes.ts';
 
 /** An effect that so many GET endpoints have is a habit of every request, such as a row that is made on first use. */
 const HABIT = 2;
@@ -38,8 +28,6 @@ export interface TestChoice {
   readonly isPartial: boolean;
   /** All endpoints that the tests have reached, also in those that failed. */
   readonly names: readonly string[];
-  /** Each test runs only once more, so a path cannot wait for a later one. */
-  readonly takesFirst: boolean;
 }
 
 export interface ObservedInTests extends Observed {
@@ -55,7 +43,6 @@ export class TestRequests {
   readonly #observations: readonly Observation[];
   readonly #byKey: ReadonlyMap<string, Observation>;
   readonly #choice: TestChoice;
-  readonly #ranking: typeof byName;
   readonly #groups: readonly Group[];
   readonly #probes: ReadonlySet<Observation>;
   readonly #limits: readonly Observation[];
@@ -74,21 +61,20 @@ export class TestRequests {
         statements: first!.statements.all,
       })),
     );
-    this.#ranking = choice.takesFirst ? byOrder : byName;
 
     const sendable = observations.filter(({ endpoint }) => !this.isSkipped(endpoint));
     const wants = (endpoint: string): boolean => filter.wants(endpoint);
-    this.#groups = groupsIn(sendable, this.#ranking);
+    this.#groups = groupsIn(sendable);
     const wanted = this.#groups.filter(([first]) => wants(first!.endpoint));
     const partners = this.#groups.filter(
       ([first]) => hasRaces && !wants(first!.endpoint) && wanted.some(([other]) => mayBeLent(first!, other!)),
     );
-    this.#limits = hasRaces ? probesOfLimits(sendable, this.#ranking).filter(({ endpoint }) => wants(endpoint)) : [];
+    this.#limits = hasRaces ? probesOfLimits(sendable).filter(({ endpoint }) => wants(endpoint)) : [];
     this.#probes = new Set([
       ...this.#limits,
       ...wanted.flatMap((group) => [...probesIn(group, false), ...knownIn(group, this.known)]),
       ...partners.flatMap((group) => [group[0]!, ...knownIn(group, this.known)]),
-      ...(hasRaces ? probesOfPairs(sendable, this.#ranking, wants) : []),
+      ...(hasRaces ? probesOfPairs(sendable, wants) : []),
     ]);
   }
 
@@ -107,7 +93,7 @@ export class TestRequests {
     );
     const nearnessOf = (same: readonly Observation[]): number =>
       2 * Number(same.some((one) => one.test === test)) + Number(same.some((one) => one.endpoint === endpoint));
-    return groupsOf(others.sort(this.#ranking), ({ login }) => JSON.stringify(login))
+    return groupsOf(others.sort(byName), ({ login }) => JSON.stringify(login))
       .map((same) => ({
         first: same[0]!,
         nearness: nearnessOf(same),
@@ -156,7 +142,7 @@ export class TestRequests {
     const { skip } = this.#choice;
     const tape = [...replays.probes.values()]
       .map((probe) => ({ ...probe, place: this.at(probe.key)!.order }))
-      .sort((one, other) => this.#ranking(this.at(one.key)!, this.at(other.key)!));
+      .sort((one, other) => byName(this.at(one.key)!, this.at(other.key)!));
     const writingReads = tape.filter(({ isRead, effect }) => isRead && effect !== undefined);
     const stamping = new Set<Exchange>(writingReads.filter((one) => this.#usage.onlyStamps(one)));
     const habitual = this.#habitualIn(writingReads.filter((one) => !stamping.has(one)));
@@ -219,7 +205,7 @@ export class TestRequests {
     // A request without a replay counts for the path of the first one with the same statements.
     const count = groupsOf(ofEndpoint.filter(hasSucceeded), ({ statements }) => statements.digestOfWrites).flatMap(
       (same) => {
-        const first = same.toSorted(this.#ranking).find(({ key }) => probes.has(key));
+        const first = same.toSorted(byName).find(({ key }) => probes.has(key));
         return same.filter(({ key }) => keys.includes(probes.has(key) ? key : first?.key));
       },
     ).length;

@@ -21,18 +21,14 @@ const TESTS_OF_PAIR = 2;
 /** Requests to one endpoint with the same outcome, that write to the same tables. The first is preferred. */
 export type Group = readonly Observation[];
 
-export type Ranking = (one: Observation, other: Observation) => number;
-
 const compare = (one: string, other: string): number => Number(one > other) - Number(one < other);
 
 /** No order of the tests changes it. A short name is mostly that of the plain case. */
-export const byName: Ranking = (one, other) =>
+export const byName = (one: Observation, other: Observation): number =>
   Number(one.isShared) - Number(other.isShared) ||
   one.test.length - other.test.length ||
   compare(one.test, other.test) ||
   one.order - other.order;
-
-export const byOrder: Ranking = (one, other) => one.order - other.order;
 
 const kindOf = ({ endpoint, outcome, statements }: Observation): string =>
   `${endpoint} ${outcome?.status} ${outcome?.reportsError === true} ${statements.summary}`;
@@ -42,8 +38,8 @@ const writes = (one: Observation): boolean => hasSucceeded(one) && one.statement
 /** A mail in memory, a file or a stored function shows in no statement. So each success of another method than GET may write. */
 const mayWrite = (one: Observation): boolean => writes(one) || (hasSucceeded(one) && (!one.isRead || one.mayWriteLate));
 
-export const groupsIn = (observations: readonly Observation[], ranking: Ranking): readonly Group[] =>
-  groupsOf(observations.filter((one) => one.isRepeatable && mayWrite(one)).sort(ranking), kindOf);
+export const groupsIn = (observations: readonly Observation[]): readonly Group[] =>
+  groupsOf(observations.filter((one) => one.isRepeatable && mayWrite(one)).sort(byName), kindOf);
 
 /** The tests that a baseline file has for the paths of this group. Two requests of one path may differ in what a race shows. */
 export function knownIn(group: Group, known: KnownTraffic | undefined): readonly Observation[] {
@@ -130,7 +126,6 @@ function stretchesIn(test: readonly Observation[]): readonly Stretch[] {
 /** The requests to replay in order to find the pairs within tests. @param wants whether the pairs of an endpoint are raced */
 export function probesOfPairs(
   observations: readonly Observation[],
-  ranking: Ranking,
   wants: (endpoint: string) => boolean,
 ): readonly Observation[] {
   const tests = groupsOf(
@@ -140,7 +135,7 @@ export function probesOfPairs(
   const stretches = tests
     .flatMap(stretchesIn)
     .filter(({ ends }) => ends.some(({ endpoint }) => wants(endpoint)))
-    .sort((one, other) => ranking(one.ends[1], other.ends[1]));
+    .sort((one, other) => byName(one.ends[1], other.ends[1]));
   return groupsOf(stretches, ({ kind }) => kind).flatMap((same) =>
     groupsOf(same, ({ ends }) => ends[1].test)
       .slice(0, TESTS_OF_PAIR)
@@ -152,7 +147,7 @@ export function probesOfPairs(
  * For each kind of write, one after which its endpoint has refused the next request of its test. A form refuses with 200, so any
  * response without a write counts. The more were accepted before it, the likelier is the cause a limit.
  */
-export function probesOfLimits(observations: readonly Observation[], ranking: Ranking): readonly Observation[] {
+export function probesOfLimits(observations: readonly Observation[]): readonly Observation[] {
   const all = groupsOf(observations, ({ test, endpoint }) => `${test}\n${endpoint}`).flatMap((same) =>
     same.flatMap((last, place) => {
       const next = same[place + 1];
@@ -163,6 +158,6 @@ export function probesOfLimits(observations: readonly Observation[], ranking: Ra
       return isLimit ? { last, accepted: same.slice(0, place).filter(writes).length } : [];
     }),
   );
-  all.sort((one, other) => other.accepted - one.accepted || ranking(one.last, other.last));
+  all.sort((one, other) => other.accepted - one.accepted || byName(one.last, other.last));
   return groupsOf(all, ({ last }) => kindOf(last)).map(([first]) => first!.last);
 }

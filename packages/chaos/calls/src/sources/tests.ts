@@ -19,7 +19,8 @@ import { MOST_LOANS } from '../plan/loans.ts';
 import { TestRequests } from '../plan/of-tests.ts';
 import { NO_CASE, previewOf } from '../plan/preview.ts';
 import { isTimed, type Selection } from '../plan/selection.ts';
-import { explainInTests, missedObstacle, WITHOUT_STORE } from '../sandbox/tests/wording.ts';
+import { confine } from '../sandbox/tests/confinement.ts';
+import { describeNoSandbox, explainInTests, missedObstacle, WITHOUT_STORE } from '../sandbox/tests/wording.ts';
 import type { Worker } from '../sandbox/tests/worker.ts';
 import { FAILED_TESTS_EVENT } from './checks.ts';
 
@@ -108,17 +109,18 @@ async function observe(
   const options = { since, logs, runs, guesses: selection.suites.includes('races') };
   const beganMs = instruments.recorder.nowMs;
   const observed = await pool.whileBusy(first, () => observeTests(first, given, options));
-  const { result, dials, names, observations } = observed;
+  const { result, outreach, names, observations } = observed;
   const tests = counted(result.passed + result.failed.length, 'test');
   const writing = observations.filter(({ isRead, statements }) => !isRead && statements.summary !== '');
   const endpoints = new Set(writing.map(({ endpoint }) => endpoint));
   run.tell?.(describeObserved(tests, instruments.recorder.nowMs - beganMs, endpoints.size));
 
-  const rounds = new Rounds(pool, observed, given, (line) => run.tell?.(line));
+  const confinement = await confine(instruments, outreach);
+  if (confinement.whyNoSandbox !== undefined) run.tell?.(describeNoSandbox(confinement.whyNoSandbox));
+  pool.ofWorker = { sandbox: confinement.sandbox };
+  const rounds = new Rounds(pool, observed, given, confinement, (line) => run.tell?.(line));
   const { whyNotTwo } = application.hosting.deployments!;
   pool.size = whyNotTwo('processes') === null ? (selection.jobs ?? workersOfMachine(observed.peakBytes)) : 1;
-  if (dials.count > 0)
-    rounds.useOneWorker(`the tests call ${dials.first}, and each worker would repeat that; name it under "outside"`);
   if (application.requests.outside?.some(({ records }) => records)) rounds.useOneWorker('"outside" has one recording');
 
   const filter = new Filter(selection, run.selection, since && affectedIn(observed, since));
@@ -130,10 +132,9 @@ async function observe(
     skip: application.hosting.tests!.skip,
     hasRaces: selection.suites.includes('races'),
     baseline: run.baseline,
-    takesFirst: dials.count > 0,
   });
-  const work = new TestWork(instruments, requests, filter, selection, dials.count > 0);
-  return { observed, work, rounds, plansOnTheWay: dials.count > 0 || isTimed(selection) };
+  const work = new TestWork(instruments, requests, filter, selection);
+  return { observed, work, rounds, plansOnTheWay: isTimed(selection) };
 }
 
 function affectedIn({ observations, whyFailed }: ObservedTests, since: Since): ReadonlySet<string> {

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { dirname, resolve } from 'node:path';
 import { type ComposeProject, capabilities, clusterNodesOf, type DirectedLink } from '@qflow/core';
 import type { Hosting, HostingKind } from '@qflow/systems';
-import { ownLabels, withDescription } from '@qflow/systems';
+import { ownLabels, refusesOutsideCalls, withDescription } from '@qflow/systems';
 import { modelOf, readProject, refusals } from './attached.ts';
 import { isolate } from './isolate.ts';
 import { migrationOf } from './migration.ts';
@@ -37,7 +37,7 @@ async function deployed(description: ComposeDescription, base: string): Promise<
   const containers = parts.flatMap(({ members }) => members);
   const isolated = isolate(model, entry);
   const { migration, note } = reuse && jobs.length > 0 ? migrationOf(model, jobs, entry, isolated.copied) : {};
-  const outside = description.outside && outsideOf(model);
+  const outside = refusesOutsideCalls(description) ? outsideOf(model) : undefined;
   const deployment: ComposeProject['deployment'] = {
     ...isolated,
     ...(migration && { migration }),
@@ -98,6 +98,7 @@ function hostingOf(
   const serviceOf = (node: string): string => compose.containers[nodes.findIndex(({ name }) => name === node)]!.service;
   const hosting: Hosting = {
     directory,
+    refusesOutside: compose.deployment?.outside !== undefined,
     hint: 'the port of "entry" is the one inside the container, where the server has to listen on 0.0.0.0',
     target: withDescription(secrets, {
       environment: 'docker',

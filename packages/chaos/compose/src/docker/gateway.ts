@@ -73,7 +73,9 @@ export async function openGateway(
   for (const [name] of networks) {
     const { Options } = (await keeper.call('send', [`GET /networks/${name}`])) as { Options?: Record<string, string> };
     if (Options?.[WITHOUT_HOST] !== 'true')
-      throw new Error(`"outside" needs the network option ${WITHOUT_HOST}, which this engine ignores; use Docker`);
+      throw new Error(
+        `refusing outside calls needs the network option ${WITHOUT_HOST}, which this engine ignores; use Docker, or consent to real calls with "allowOutsideCalls: true"`,
+      );
   }
   const agent = sidecarSession(engine.spawn(['exec', '--interactive', Id, ...agentCommand]));
   closing.add('the gateway', agent.close);

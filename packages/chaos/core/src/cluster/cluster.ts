@@ -3,7 +3,7 @@ import type { Random } from '@qflow/ports';
 import type { Client, PlannedOperation } from './client.ts';
 import type { CommandControl } from './commands.ts';
 import type { DiskControl, HarmControl, LinkControl, ProcessControl } from './controls.ts';
-import type { EgressControl } from './egress.ts';
+import type { EgressControl, Sandbox, SandboxRequest } from './egress.ts';
 import type { FirstStart } from './first-start.ts';
 import type { Folders } from './folders.ts';
 import type { ClusterNode } from './node.ts';
@@ -75,6 +75,10 @@ export interface Cluster extends ReleasedClusterControls {
   readonly links?: LinkControl;
   readonly firstStart?: FirstStart | undefined;
   readonly egress?: EgressControl | undefined;
+  /** Adds text to the error log of a node that has no process of its own. */
+  appendError?(node: ClusterNode, text: string): void;
+  /** Opens it at the first call. From then on, each node with an `egress` starts in it too. `why` is a clause on what this machine lacks. */
+  openSandbox?(request: SandboxRequest): Promise<Sandbox | { readonly why: string }>;
   /** Controls that the target's extension adds, by name. */
   readonly controls?: Readonly<Record<string, unknown>>;
 

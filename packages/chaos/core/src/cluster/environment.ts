@@ -1,5 +1,6 @@
 import type { Cluster } from './cluster.ts';
 import type { Conditions } from './conditions.ts';
+import type { SandboxRequest } from './egress.ts';
 import type { Capability } from './harms/table.ts';
 import type { HistoryRecorder } from './recorder.ts';
 import type { Target } from './target.ts';
@@ -47,6 +48,11 @@ export interface Environment {
   deploy(request: DeployRequest): Promise<Cluster>;
 }
 
+export interface OfWorker {
+  /** Absent where the machine has no sandbox. */
+  readonly sandbox?: SandboxRequest | undefined;
+}
+
 export interface DeployRequest {
   readonly target: Target;
   readonly size: number;
@@ -61,6 +67,12 @@ export interface DeployRequest {
   readonly needs?: readonly Capability[];
   /** The experiment holds or fails single calls, so the cluster's links need a `tap`. */
   readonly tapsCalls?: boolean;
+  /** The deployment serves a further worker of an experiment, so even its start reaches nothing outside. */
+  readonly ofWorker?: OfWorker | undefined;
+  /** Replaces the secrets in whole lines of a log, before they are written. */
+  maskLog?(lines: string): string;
+  /** The data of its nodes is deleted when it ends, also by its watchdog. */
+  readonly dropsData?: boolean;
   /** Unique to the run; part of the name of everything that is made, so that residue has an owner. */
   readonly runId: string;
   /** A directory of this deployment's own, for node data and logs. Absent in simulation. */

@@ -119,6 +119,8 @@ export interface PrepareRequest {
     readonly withinMs: number;
     /** The index of the node whose links carry its connections to a `fixedPort`. Default: no links do. */
     readonly actsAs?: number | undefined;
+    /** The job repeats a start of its node, until this settles or it ends. So it may dial what the first start has dialled. */
+    readonly startsUntil?: Promise<unknown> | 'exit' | undefined;
     /** Kills the job. */
     readonly signal?: AbortSignal | undefined;
     /** Receives standard output as it comes. */

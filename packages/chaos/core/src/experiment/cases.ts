@@ -1,6 +1,7 @@
 import type { NodeEvent } from '@qflow/checkers';
 import type { KnownCoverage } from '../baseline/coverage.ts';
 import type { Gated } from '../baseline/known-damage.ts';
+import type { OfWorker } from '../cluster/environment.ts';
 import type { Capability } from '../cluster/harms/table.ts';
 import type { Healing } from '../cluster/healing.ts';
 import type { WorkloadRun } from '../workloads/workload-run.ts';
@@ -60,7 +61,7 @@ export interface CaseRun extends WorkloadRun {
    * Deploys the system once more, for as long as the work takes. The work gets that cluster, and writes into this run's history.
    * Absent where nothing keeps the files of a deployment.
    */
-  deployAnother?(name: string, work: (run: CaseRun) => Promise<void>): Promise<void>;
+  deployAnother?(name: string, work: (run: CaseRun) => Promise<void>, ofWorker?: OfWorker): Promise<void>;
   /** The name that `deployAnother` has got for this cluster. */
   readonly deployment?: string;
 }

@@ -60,7 +60,7 @@ export async function runExperiment(request: ExperimentRequest): Promise<Experim
 /** A further deployment is an experiment without checks, so that it is guarded, healed and ended like any other. */
 const deployerOf =
   ({ another, onProgress, ...request }: ExperimentRequest, stage: Stage): DeployAnother =>
-  async (name, work) => {
+  async (name, work, ofWorker) => {
     let logs: Stage['logs'];
     let working: Promise<void> | undefined;
     const run = (other: CaseRun): Promise<void> => {
@@ -76,8 +76,11 @@ const deployerOf =
       stopConditions: [],
       cases: { ...stage.experiment.cases!, run },
     };
-    const { environment, open } = another!;
-    const place = await open(name);
+    const environment: ExperimentRequest['environment'] = {
+      ...another!.environment,
+      deploy: (wanted) => another!.environment.deploy({ ...wanted, ofWorker }),
+    };
+    const place = await another!.open(name);
     const { detail } = await runExperiment({ ...request, experiment, environment, place, signal: stage.cut.signal });
     stage.others.set(name, { logs, residue: detail.residue });
     await place.close();

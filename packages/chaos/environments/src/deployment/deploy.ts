@@ -4,6 +4,7 @@ import { hostClock, untilReady } from '@qflow/host';
 import { createClosing } from './close-in-reverse.ts';
 import { deployedCluster } from './deployed-cluster.ts';
 import { type DeployedNodes, deployedNodes } from './deployed-nodes.ts';
+import { endFirstStart } from './egress/egress-control.ts';
 import { firstStartOf } from './first-start.ts';
 import { type Infrastructure, openInfrastructure, type Platform } from './infrastructure.ts';
 import type { NodeProcess } from './node-process.ts';
@@ -29,6 +30,7 @@ export async function deploy(request: DeployRequest, options: DeploymentOptions,
       const exited = () => deployed.nodes.find((found) => found.state() === 'gone')?.node;
       await untilReady(cluster, exited, startTimeoutMs(request.target));
       await infrastructure.prepared.setUp?.(deployed.nodes.map(({ endpoint }) => endpoint()));
+      await endFirstStart(deployed.nodes, infrastructure.isolation, cluster.egress);
       await Promise.all(deployed.nodes.map(({ volume }) => volume.settle?.()));
     });
     const timeoutsMs = deployed.nodes.map((node) => node.timeoutMs?.() ?? 0);
@@ -46,8 +48,8 @@ export async function deploy(request: DeployRequest, options: DeploymentOptions,
 }
 
 /** A refused download or lookup is the likely cause of a failed start, and the program's own message may not name it. */
-async function withRefusals(error: unknown, { slots }: Infrastructure, { egress }: Cluster): Promise<unknown> {
-  const refuses = slots.some(({ specification }) => specification.egress?.refuses);
+async function withRefusals(error: unknown, { slots, request }: Infrastructure, { egress }: Cluster): Promise<unknown> {
+  const refuses = request.ofWorker !== undefined || slots.some(({ specification }) => specification.egress?.refuses);
   const refused = (refuses && (await egress?.unnamed().catch(() => []))) || [];
   const names = new Set(refused.map(({ host, port }) => (port ? `${host}:${port}` : host)));
   if (names.size > 0 && error instanceof Error)

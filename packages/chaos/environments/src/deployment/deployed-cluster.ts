@@ -46,7 +46,10 @@ export function deployedCluster(infrastructure: Infrastructure, deployed: Deploy
     ...controls,
     client,
     logs: deployed.logs,
+    appendError: ({ name }, text) => infrastructure.logs.open(name).err.append(text),
+    flush: async () => infrastructure.logs.flush(),
     egress: egressControl(nodes, infrastructure.isolation),
+    openSandbox: (wanted) => infrastructure.isolation.openSandbox(wanted, directory),
     observe: (withinMs) =>
       Promise.all(
         nodes.map((found) =>

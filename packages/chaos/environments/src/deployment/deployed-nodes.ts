@@ -1,8 +1,8 @@
-import { join } from 'node:path';
 import type { ClusterNode, LogLine, Observation, PreparedTarget } from '@qflow/core';
 import { hostClock } from '@qflow/host';
 import { onItsVolume } from '../disks/node-on-volume.ts';
 import { type ExtensionSlot, extensionSlot } from '../extension-slot.ts';
+import type { Passage } from './egress/passage.ts';
 import { externalNode } from './external-node.ts';
 import type { Infrastructure } from './infrastructure.ts';
 import type { Program } from './network.ts';
@@ -38,7 +38,7 @@ export function deployedNodes(infrastructure: Infrastructure): DeployedNodes {
       ...slot,
       runtime,
       terms: { ...target, startsWithinMs: slot.specification.startsWithinMs ?? target.startsWithinMs },
-      logPath: join(logs, name),
+      logs,
       register: journal.register,
       uncared: () => watchdog.lost(),
       async wrap(command) {
@@ -58,7 +58,7 @@ export function deployedNodes(infrastructure: Infrastructure): DeployedNodes {
         await told.forget(nodes[index]!);
       },
     });
-    return onItsVolume(made, history);
+    return onItsVolume(withPassage(made, isolation.passageOf(slot.specification.egress)), history);
   });
   const told = selfHarm(nodes, prepared);
 
@@ -66,7 +66,7 @@ export function deployedNodes(infrastructure: Infrastructure): DeployedNodes {
     followEvents(specification.eventsFile, node.name, history, extension),
   );
   const outputs = nodes.map(({ node }) =>
-    ['out', 'err'].map((stream) => timedLog(join(logs, `${node.name}.${stream}`))),
+    (['out', 'err'] as const).map((stream) => timedLog(() => logs.find(node.name)?.[stream])),
   );
   const reading = setInterval(() => {
     for (const { poll } of outputs.flat()) poll();
@@ -97,6 +97,15 @@ export function deployedNodes(infrastructure: Infrastructure): DeployedNodes {
       );
     },
   };
+}
+
+function withPassage(node: NodeProcess, passage: Passage | undefined): NodeProcess {
+  if (passage === undefined) return node;
+  async function start(...given: Parameters<NodeProcess['start']>): Promise<void> {
+    const endStart = await passage!.beginStart();
+    await node.start(...given).finally(endStart);
+  }
+  return { ...node, start };
 }
 
 export async function observeAt(

@@ -69,12 +69,22 @@ export async function openInfrastructure(
   const { tapsCalls } = request;
   const prepared = await target.prepare({ size, seed, directory, linkAddress, hostOf, runId, harmMs, tapsCalls, run });
   closing.add("the target's connections", async () => prepared.close?.());
+  const specifications = nodes.map(({ index }) => {
+    const specification = prepared.command?.(index);
+    if (specification === undefined)
+      throw new Error(`The target "${target.name}" has no command that starts a node as a process`);
+    return specification;
+  });
+  const { ofWorker } = request;
+  isolation.register(
+    specifications.flatMap(({ egress }) => egress ?? []),
+    ofWorker === undefined,
+  );
+  const sandbox = ofWorker?.sandbox && (await isolation.openSandbox(ofWorker.sandbox, directory));
+  if (sandbox && 'why' in sandbox) throw new Error(sandbox.why);
   const slots = await Promise.all(
     nodes.map(async (node) => {
-      const specification = prepared.command?.(node.index);
-      if (specification === undefined) {
-        throw new Error(`The target "${target.name}" has no command that starts a node as a process`);
-      }
+      const specification = specifications[node.index]!;
       const { dataDirectory, egress, hasNoProcess } = specification;
       // It opens while the dependencies start. The start of the node reports a failure.
       const namespace = isolation.namespaceOf(hasNoProcess ? undefined : egress);

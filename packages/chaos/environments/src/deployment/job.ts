@@ -1,6 +1,5 @@
-import { join } from 'node:path';
 import type { PrepareRequest } from '@qflow/core';
-import { describeExit, followOutput, startsWithinHint } from '@qflow/host';
+import { describeExit, startsWithinHint } from '@qflow/host';
 import type { Isolation } from './egress/isolation.ts';
 import type { Runtime } from './runtime.ts';
 import type { SafetyNet } from './safety-net.ts';
@@ -13,15 +12,21 @@ export const jobRunner =
     { logs, journal }: SafetyNet,
     ofRun?: AbortSignal,
   ): NonNullable<PrepareRequest['run']> =>
-  async ({ name, command, withinMs, actsAs = -1, signal = ofRun, onOutput = () => undefined, onExit }) => {
+  async ({ name, command, withinMs, actsAs = -1, signal = ofRun, onOutput = () => undefined, onExit, startsUntil }) => {
     signal?.throwIfAborted();
-    const logPath = join(logs, name);
-    const output = followOutput([`${logPath}.err`, `${logPath}.out`]);
+    const output = logs.follow(name);
     const node = { name, index: actsAs };
+    const endStart = startsUntil && (await isolation.passageOf(command.egress)?.beginStart());
+    if (startsUntil !== 'exit') startsUntil?.then(endStart, endStart);
     const job = await isolation
       .wrap(command)
-      .then((program) => runtime.start({ node, command: { ...command, ...program }, logPath, isJob: true, onOutput }))
-      .catch((error: Error) => Promise.reject(new Error(`"${name}" failed: ${error.message}`)));
+      .then((program) =>
+        runtime.start({ node, command: { ...command, ...program }, output: logs.open(name), isJob: true, onOutput }),
+      )
+      .catch(async (error: Error) => {
+        await endStart?.();
+        throw new Error(`"${name}" failed: ${error.message}`);
+      });
     const kill = (): void => void job.signal('SIGKILL');
     const timer = setTimeout(kill, withinMs);
     signal?.addEventListener('abort', kill);
@@ -40,5 +45,6 @@ export const jobRunner =
     } finally {
       clearTimeout(timer);
       signal?.removeEventListener('abort', kill);
+      await endStart?.();
     }
   };

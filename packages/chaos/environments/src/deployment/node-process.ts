@@ -10,7 +10,8 @@ import {
   type Terms,
   type Undo,
 } from '@qflow/core';
-import { describeExit, followOutput, NodeIsUp, type ProcessExit, processChanges } from '@qflow/host';
+import { describeExit, NodeIsUp, type ProcessExit, processChanges } from '@qflow/host';
+import type { Logs } from './logs.ts';
 import type { Program } from './network.ts';
 import { type NodeStart, untilIdle, untilStarted } from './node-start.ts';
 import type { Instance, Runtime, StartedInstance } from './runtime.ts';
@@ -46,8 +47,7 @@ export interface NodeProcessOptions {
   readonly volume: Volume;
   readonly runtime: Pick<Runtime, 'start'>;
   readonly terms: Pick<Terms, 'startsWithinMs' | 'isStartTimeoutDefault'>;
-  /** Its standard output and error go to `PATH.out` and `PATH.err`, of all its lives. */
-  readonly logPath: string;
+  readonly logs: Logs;
   /** Journals the undos of each incarnation before `start` resolves. */
   register(undo: Undo): Promise<void>;
   /** Why nobody would end a process that is started now, or null. */
@@ -72,7 +72,7 @@ interface NodeExit extends ProcessExit {
 const straysEveryMs = 80;
 
 export function nodeProcess(options: NodeProcessOptions): NodeProcess {
-  const { node, specification, runtime, logPath, terms } = options;
+  const { node, specification, runtime, logs, terms } = options;
   let firstStartMs: number | undefined;
   const timeoutMs = (): number => restartTimeoutMs(terms, firstStartMs ?? 0);
   let latest: Instance | null = null;
@@ -87,10 +87,10 @@ export function nodeProcess(options: NodeProcessOptions): NodeProcess {
     }
     await ended;
     await latest?.released();
-    const output = followOutput([`${logPath}.err`, `${logPath}.out`]);
+    const output = logs.follow(node.name);
     const address = addressIn(specification);
     const command = await commandOf(options);
-    const started = await runtime.start({ node, command, logPath, onOutput: address.read });
+    const started = await runtime.start({ node, command, output: logs.open(node.name), onOutput: address.read });
     // Asked once the process is there: whoever undoes everything from now on finds it.
     const uncared = options.uncared();
     if (uncared !== null) {

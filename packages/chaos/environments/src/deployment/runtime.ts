@@ -11,6 +11,7 @@ import type {
 } from '@qflow/core';
 import type { ProcessExit, ProcessSignal, StopSignal } from '@qflow/host';
 import type { SlowedProcess } from '../turns.ts';
+import type { Output } from './logs.ts';
 
 /** Runs the nodes of one deployment. Readiness, restarts and the history are the deployment's job. */
 export interface Runtime {
@@ -48,8 +49,7 @@ export interface Resources {
 export interface StartRequest {
   readonly node: ClusterNode;
   readonly command: Pick<CommandSpecification, 'executable' | 'arguments' | 'environment' | 'directory' | 'egress'>;
-  /** Standard output and error are appended to `PATH.out` and `PATH.err`. */
-  readonly logPath: string;
+  readonly output: Output;
   /** It ends with its first process, and leaves no daemon. */
   readonly isJob?: boolean;
   /** Receives standard output as it comes. */

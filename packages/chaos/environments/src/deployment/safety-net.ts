@@ -17,6 +17,7 @@ import {
 } from '@qflow/host';
 import type { Closing } from './close-in-reverse.ts';
 import { type DeploymentJournal, openDeploymentJournal } from './journal.ts';
+import { Logs } from './logs.ts';
 
 export interface DeploymentOptions {
   /** Where the deployment is written down for a later recovery. Default: this user's state directory. */
@@ -28,7 +29,7 @@ export interface DeploymentOptions {
 /** What catches a cluster when the framework falls: there before anything is started or harmed. */
 export interface SafetyNet {
   readonly directory: string;
-  readonly logs: string;
+  readonly logs: Logs;
   /** For secrets that an undo needs: outside the results, and removed with the record of the run. */
   readonly privateDirectory: string;
   /** Every process of the deployment carries it. */
@@ -39,7 +40,7 @@ export interface SafetyNet {
 
 /** @param restore brings the processes to where they have to be in the end, and verifies it */
 export async function spreadSafetyNet(
-  { directory, runId, undoJournal }: DeployRequest,
+  { directory, runId, undoJournal, maskLog, dropsData = false }: DeployRequest,
   { state = stateDirectory(), leaseMs }: DeploymentOptions,
   closing: Closing,
   restore: () => Promise<void>,
@@ -47,8 +48,9 @@ export async function spreadSafetyNet(
   if (directory === undefined) {
     throw new Error('Nodes that are processes need a directory for their data and logs');
   }
-  const logs = join(directory, 'logs');
-  await mkdir(logs, { recursive: true, mode: 0o700 });
+  await mkdir(join(directory, 'logs'), { recursive: true, mode: 0o700 });
+  const logs = new Logs(join(directory, 'logs'), maskLog);
+  closing.add('the logs', async () => logs.close());
   const mark = markOf({ runId, directory, state });
 
   const journal = await openDeploymentJournal(join(directory, 'processes.jsonl'));
@@ -66,6 +68,7 @@ export async function spreadSafetyNet(
     runId,
     startedAt: new Date().toISOString(),
     directory,
+    dropsData,
     mark,
     journals,
     framework: identityOf(process.pid)!,

@@ -1,7 +1,7 @@
 import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { hostClock } from '@qflow/host';
+import { hostClock, LogFile } from '@qflow/host';
 import { expect, onTestFinished, test } from 'vitest';
 import { timedLog } from './timed-log.ts';
 
@@ -9,7 +9,9 @@ test('a line is dated by the poll that first saw its beginning, and ends with it
   const directory = mkdtempSync(join(tmpdir(), 'timed-log-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const path = join(directory, 'log');
-  const log = timedLog(path);
+  const file = new LogFile(path);
+  onTestFinished(() => file.close());
+  const log = timedLog(() => file);
   expect(await log.lines()).toEqual([]);
 
   appendFileSync(path, 'größer\nsec');

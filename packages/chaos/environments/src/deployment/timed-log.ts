@@ -1,14 +1,12 @@
-import { createReadStream, statSync } from 'node:fs';
-import { buffer } from 'node:stream/consumers';
 import type { LogLine } from '@qflow/core';
-import { hostClock } from '@qflow/host';
+import { hostClock, type LogFile } from '@qflow/host';
 
 const keptBytes = 4 * 1024 * 1024;
 const keptMarks = 20_000;
 
 /** Dates the lines of a log file by when the file grew. The process writes to the file itself, so it never waits for us. */
-export function timedLog(path: string) {
-  const sizeOf = (): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+export function timedLog(fileOf: () => LogFile | undefined) {
+  const sizeOf = (): number => fileOf()?.size ?? 0;
   const marks = [{ size: sizeOf(), timeNs: hostClock.nowNs() }];
 
   /** Sizes at which a process ended, perhaps within a line. */
@@ -32,7 +30,7 @@ export function timedLog(path: string) {
     const before = known.findLast(({ timeNs }) => timeNs < sinceNs) ?? known[0]!;
     const start = Math.max(before.size, end - keptBytes);
     if (start === end) return [];
-    const bytes = await buffer(createReadStream(path, { start, end: end - 1 }));
+    const bytes = fileOf()!.read(start, end);
     const found: LogLine[] = [];
     let from = 0;
     for (const { size, timeNs } of known) {

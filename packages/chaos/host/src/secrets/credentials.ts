@@ -23,11 +23,14 @@ export function credentialsIn(configuration: unknown): readonly string[] {
 /** Credentials among environment variables, which a module may read on its own. */
 export function credentialsOfVariables(variables: Readonly<Record<string, string | undefined>>): readonly string[] {
   return Object.entries(variables).flatMap(([name, value = '']) => {
-    const candidates = [...(isCredentialName(name) ? [value] : []), ...inAddress(value)];
+    const candidates = [...(isCredentialName(name) || abbreviated.test(name) ? [value] : []), ...inAddress(value)];
     const ofWebhook = /hook/i.test(name) ? webhookParts(value) : [];
     return [...candidates.filter((one) => one.length >= SHORTEST_IN_VARIABLE && !isSetting(one)), ...ofWebhook];
   });
 }
+
+/** A secret key, and a personal access token. Under a field of that name they mostly mean something else. */
+const abbreviated = /_(SK|PAT)$/;
 
 /** Nobody has named these variables to the tool, and a shorter value would spoil other text. */
 const SHORTEST_IN_VARIABLE = 8;

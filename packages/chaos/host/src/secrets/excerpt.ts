@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { credentialsIn, isSecretField } from './credentials.ts';
 import { maskedDocument } from './document.ts';
-import { growingMask } from './mask.ts';
+import { growingMask } from './growing-mask.ts';
 import { isCredentialName } from './names.ts';
 import { looksRandom } from './paths.ts';
 import { quotedIfWord } from './words.ts';

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { maskedDocument } from './document.ts';
-import { growingMask, maskOf } from './mask.ts';
+import { growingMask } from './growing-mask.ts';
+import { maskOf } from './mask.ts';
 import { quotedIfWord } from './words.ts';
 
 const UUID = '7d444840-9dc0-11d1-b245-5ffdce74fad2';

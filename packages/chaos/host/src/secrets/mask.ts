@@ -5,7 +5,7 @@ import { isCredentialName, isSecretByName, MASKED } from './names.ts';
 import { withoutPairValues } from './pairs.ts';
 import { withoutPathTokens } from './paths.ts';
 import { remembering } from './remembering.ts';
-import { isNoName, isQuotedWord, isValue, withoutWords } from './words.ts';
+import { isNoName, isValue, withoutWords } from './words.ts';
 
 /** Replaces credentials by `***`. Masking happens on the way out: checks always judge the unmasked history. */
 export interface Mask {
@@ -75,11 +75,13 @@ const isOwnField = (name: string, value: unknown): boolean =>
 /**
  * @param declared values that the user has called secrets: these are masked in the tool's own text too, even if they are words
  * @param words ordinary words that recorded traffic has used as credentials: these are masked where they stand as values
+ * @param byForm masks further credentials
  */
 export function maskOf(
   credentials: readonly string[],
   declared: readonly string[] = [],
   words: ReadonlySet<string> = new Set(),
+  byForm = (text: string): string => text,
 ): Mask {
   const all = [...new Set([...credentials, ...declared].flatMap(spellings))]
     .filter(({ length }) => length >= MIN_LENGTH)
@@ -88,10 +90,12 @@ export function maskOf(
   // A credential with its name in front would mask that name wherever it stands alone.
   const long = all.filter((one) => one.length >= 2 * MIN_PREFIX && labelOf(decoded(one.replaceAll('+', ' '))) === '');
   const [maskAll, maskDistinctive] = [replacing(all, distinctive), replacing(distinctive)];
-  const ownText = remembering((given) => maskDistinctive(given).replace(route, (found) => withoutPathTokens(found)));
+  const ownText = remembering((given) =>
+    byForm(maskDistinctive(given)).replace(route, (found) => withoutPathTokens(found)),
+  );
   function foreignText(given: string): string {
     // Known credentials come first: one that has lost a part to another rule would no longer be found.
-    const rest = withoutPairValues(long.reduce(withoutPrefix, maskAll(given)));
+    const rest = withoutPairValues(byForm(long.reduce(withoutPrefix, maskAll(given))));
     return withoutCards(withoutPathTokens(rest)).replace(setting, maskedSetting).replace(shortField, maskedShortField);
   }
   const text = (given: string): string => withoutWords(foreignText(given), words, isValue);
@@ -112,28 +116,6 @@ export function maskOf(
     );
   }
   return { text, log, ownText, data: <Value>(value: Value) => data(value, false) as Value };
-}
-
-/** Also masks credentials that are learned during the run, such as the token of a login. */
-export function growingMask(
-  learned: ReadonlySet<string>,
-  credentials: readonly string[],
-  declared: readonly string[] = [],
-): Mask {
-  let built = { size: 0, mask: maskOf(credentials, declared) };
-  const current = (): Mask => {
-    if (built.size === learned.size) return built.mask;
-    const words = new Set([...learned].filter(isQuotedWord).map((one) => one.slice(1, -1)));
-    const others = [...learned].filter((one) => !isQuotedWord(one));
-    built = { size: learned.size, mask: maskOf([...credentials, ...others], declared, words) };
-    return built.mask;
-  };
-  return {
-    text: (text) => current().text(text),
-    log: (text) => current().log(text),
-    ownText: (text) => current().ownText(text),
-    data: (value) => current().data(value),
-  };
 }
 
 /** A server echoes a credential as it came, or as its URL or JSON library writes it. Logs are read byte by byte, line by line. */

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { ProcessIdentity } from '@qflow/core';
 import { identityOf } from '../processes/identity.ts';
+import { removeNodeData } from './node-data.ts';
 import { removeWholeFile, writeWholeFile } from './whole-file.ts';
 
 /** What another process has to know of a deployment to undo it: one small file each, there for as long as it lives. */
@@ -10,6 +11,8 @@ export interface RunRecord {
   readonly startedAt: string;
   /** The deployment's own directory. */
   readonly directory: string;
+  /** The data of its nodes is removed with this record. */
+  readonly dropsData?: boolean;
   /** Every process of the deployment carries it. */
   readonly mark: string;
   /** Undo journals, those of the faults too. */
@@ -47,9 +50,11 @@ export const stateOfRecord = (path: string): string => dirname(dirname(path));
 
 export const privateDirectoryOf = (record: string): string => `${record}.private`;
 
-/** Removes its private journals too, which may hold secrets. */
+/** Removes its private journals and the data of its nodes too, which may hold secrets. */
 export function removeRunRecord(path: string): Promise<boolean> {
-  for (const journal of recordOf(textOf(path) ?? '')?.journals ?? []) {
+  const record = recordOf(textOf(path) ?? '');
+  if (record?.dropsData === true) removeNodeData(record.directory);
+  for (const journal of record?.journals ?? []) {
     const own = dirname(resolve(journal));
     if (dirname(own) === resolve(stateOfRecord(path), commandsFolder)) rmSync(own, { recursive: true, force: true });
   }

@@ -106,6 +106,7 @@ export interface RunRequest extends Exploration {
   readonly results?: string;
   /** Whether histories and logs are stored with gzip. Undefined: no flag or file says so. */
   readonly compress?: boolean | undefined;
+  readonly keepsData?: boolean;
   /** Absent: a new one. */
   readonly runId?: string;
 }
@@ -231,6 +232,9 @@ export async function resolveRequest(
   );
   const isUsual = ({ name }: Experiment): number => Number(chosenOne.quickSet.some((one) => one.name === name));
   const usualFirst = configuredOnes.toSorted((one, other) => isUsual(other) - isUsual(one));
+  const deployer = told('environment', flags.env !== undefined, () => registry.environment(environment));
+  const mask = maskFor(file, target, io.environment, warnings);
+  const keepsData = flags.keepData === true;
   return {
     ...exploration,
     shard,
@@ -238,7 +242,11 @@ export async function resolveRequest(
     catalogues,
     experiments: exploration.budgetMs === null ? configuredOnes : usualFirst,
     ...(flags.quick === true && !hasQuickSet ? { quickCandidates: usualFirst } : {}),
-    environment: told('environment', flags.env !== undefined, () => registry.environment(environment)),
+    environment: {
+      ...deployer,
+      deploy: (wanted) => deployer.deploy({ ...wanted, maskLog: mask.log, dropsData: !keepsData }),
+    },
+    keepsData,
     isEnvironmentNamed: namedEnvironment !== undefined,
     // Programs of others run nowhere but on real machines.
     elsewhere: registry.environments.names.flatMap((name) =>
@@ -268,7 +276,7 @@ export async function resolveRequest(
     known: chosenOne.experiments,
     alerts: alertsOf(file.alerts ?? [], flags.config ?? '--config'),
     probes: probesOf(file.probes ?? {}, flags.config ?? '--config'),
-    mask: maskFor(file, target, io.environment, warnings),
+    mask,
     warnings,
     seed,
     testCommand: flags.ownTests?.command.map(shellWord).join(' '),

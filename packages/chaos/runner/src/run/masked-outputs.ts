@@ -35,7 +35,7 @@ const maskedChannel = (channel: AlertChannel, mask: Mask): AlertChannel => ({
   send: (alert) => channel.send(mask.data(alert)),
 });
 
-/** Masks the history as it is written. Nodes write their logs themselves, so these are masked once the nodes have ended. */
+/** Masks the history as it is written. Logs are masked once more at the end, with the secrets that the run has learned meanwhile. */
 const maskedPlace = (place: RunPlace, mask: Mask, isForeign: boolean): RunPlace => ({
   ...place,
   async open(experiment) {

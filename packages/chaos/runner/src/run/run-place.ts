@@ -1,7 +1,7 @@
 import { closeSync, existsSync, openSync, writeSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import type { ExperimentPlace, Journal, RunPlace } from '@qflow/core';
-import { hostCommands, openUndoJournal } from '@qflow/host';
+import { hostCommands, type MaskLog, openUndoJournal } from '@qflow/host';
 import type { RunDirectory } from '../results/run-directory.ts';
 
 export interface RunPlaceOptions {
@@ -9,10 +9,11 @@ export interface RunPlaceOptions {
   /** Whether nodes are processes, which leave data and logs and outlive a framework that dies. */
   readonly hasProcesses: boolean;
   readonly runId: string;
+  readonly maskLog?: MaskLog;
 }
 
 /** Where a run leaves what it finds: a folder an experiment, each line written as it happens. */
-export function runPlace({ directory, hasProcesses, runId }: RunPlaceOptions): RunPlace {
+export function runPlace({ directory, hasProcesses, runId, maskLog }: RunPlaceOptions): RunPlace {
   return {
     calendar: () => new Date().toISOString(),
     monotonicMs: () => performance.now(),
@@ -24,7 +25,7 @@ export function runPlace({ directory, hasProcesses, runId }: RunPlaceOptions): R
         ? await syncedJournal(join(folder, 'undo.jsonl'))
         : plainJournal(join(folder, 'undo.jsonl'));
       const deployment = join(folder, 'deployment');
-      const commands = hostCommands({ runId, directory: folder });
+      const commands = hostCommands({ runId, directory: folder, maskLog });
 
       return {
         ...(hasProcesses ? { directory: deployment } : {}),

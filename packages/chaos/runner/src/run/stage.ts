@@ -19,7 +19,7 @@ import { describeLeftover, leftoversOf, undoLeftovers } from '../leftovers/lefto
 import { platformOf } from '../platforms/built-in.ts';
 import { nameOf } from '../request/shard.ts';
 import { compressingPlace } from '../results/compress.ts';
-import { dropData } from '../results/drop-data.ts';
+import { dropQflowData } from '../results/drop-data.ts';
 import { failsFromUnder } from '../results/fail-on.ts';
 import { keepRecords } from '../results/keep.ts';
 import { type RunHistory, readHistory, runsCompared } from '../results/read.ts';
@@ -235,8 +235,13 @@ function optionsOf(
     version: version(),
     audit: auditOf(request, io.environment),
     lever,
-    place: runPlace({ directory, runId, hasProcesses: environment.name !== 'simulation' }),
-    reporters: [...printers, ...reporters.all, dropData(directory.path), ...(own?.reporters ?? [])],
+    place: runPlace({ directory, runId, hasProcesses: environment.name !== 'simulation', maskLog: request.mask.log }),
+    reporters: [
+      ...printers,
+      ...reporters.all,
+      ...(request.keepsData ? [] : [dropQflowData(directory.path)]),
+      ...(own?.reporters ?? []),
+    ],
     metrics: [...metrics.all, ...(own?.metrics ?? [])],
     signal,
   };

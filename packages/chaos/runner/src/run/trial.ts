@@ -127,7 +127,7 @@ async function trial(
     });
     onStart([]);
     let isKept = false;
-    const commands = hostCommands({ runId, directory });
+    const commands = hostCommands({ runId, directory, maskLog: mask.log });
     try {
       const { watched = (client) => client } = options;
       const client: Cluster['client'] = (node) => watched(cluster.client(node));

@@ -48,6 +48,7 @@ export interface RunFlags {
   readonly recover?: true;
   readonly keep?: string;
   readonly compress?: true;
+  readonly keepData?: true;
   readonly failOn?: string;
   readonly baseline?: string;
   readonly updateBaseline?: true;

@@ -90,6 +90,6 @@ function promisesOf(application: Application): readonly Checker[] {
       : []),
     ...(application.invariant === undefined ? [] : [invariant()]),
     honestErrors(application.requests),
-    ...(application.requests.outside === undefined ? [] : [outsideNamed]),
+    ...(application.hosting.refusesOutside ? [outsideNamed] : []),
   ];
 }

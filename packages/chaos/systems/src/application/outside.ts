@@ -22,6 +22,11 @@ export function explainUnnamed({ requests, hosting }: Application, address: Unna
       why: `the connection of ${node} to ${name} was refused, since "outside" does not name it`,
       fix: `${add}. If the application does without it, write "${name}: refuse".`,
     };
+  if (hosting.refusesOutside)
+    return {
+      why: `${node} connects to ${name}, which the file does not name, so the run refuses that${hosting.target.compose ? '' : ' once it repeats requests'}`,
+      fix: `${add}. To repeat those calls for real, write "allowOutsideCalls: true".`,
+    };
   return {
     why: `${node} connects to ${name}, which the file does not name, so cases repeat its calls for real and do not test them`,
     fix: `${add}${hosting.target.compose ? ', and write "outside: {}"' : ''}.`,
@@ -32,16 +37,16 @@ async function unguardedIn(cluster: Cluster): Promise<readonly string[]> {
   const all = (await cluster.egress?.unguarded()) ?? [];
   return all.map(
     ({ node, program, why }) =>
-      `"outside" cannot hold ${program} in ${node}: it has no adapter for Node.js or Python, and ${why}`,
+      `nothing can refuse the outside calls of ${program} in ${node}: no adapter for Node.js or Python covers it, and ${why}`,
   );
 }
 
 /** The reason why no request may be repeated, or null. */
-export async function whyUnguarded({ requests }: Application, cluster: Cluster): Promise<string | null> {
-  const [first] = requests.outside === undefined || requests.allowOutsideCalls ? [] : await unguardedIn(cluster);
+export async function whyUnguarded({ requests, hosting }: Application, cluster: Cluster): Promise<string | null> {
+  const [first] = !hosting.refusesOutside || requests.allowOutsideCalls ? [] : await unguardedIn(cluster);
   return first === undefined
     ? null
-    : `${first}. Use a Linux machine that allows user namespaces, or consent to many real calls with "allowOutsideCalls: true"`;
+    : `${first}. Change that, or consent to many real calls with "allowOutsideCalls: true"`;
 }
 
 /** All that the deployment has dialled so far without a proper answer. */
@@ -67,7 +72,7 @@ export async function withinOutside(
   whyUnfit: () => Promise<string | null>,
 ): Promise<string | null> {
   const problem = (await whyUnguarded(application, cluster)) ?? (await whyUnfit());
-  if (problem === null || application.requests.outside === undefined) return problem;
+  if (problem === null || !application.hosting.refusesOutside) return problem;
   return [problem, ...(await warningsOf(application, cluster)).slice(0, 1)].join('. Also, ');
 }
 

@@ -30,7 +30,7 @@ export function items(application: Application): Workload {
     finalReads: () => [],
     settle: (run, deadlineNs) =>
       settle(application, run, deadlineNs).finally(async () => {
-        if (application.requests.outside) recordWarnings(run, await warningsOf(application, run.cluster));
+        if (application.hosting.refusesOutside) recordWarnings(run, await warningsOf(application, run.cluster));
       }),
     ...invariantOf(application),
   };

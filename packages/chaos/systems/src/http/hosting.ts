@@ -34,9 +34,13 @@ export interface Hosting {
   readonly tests?: Tests & {
     filled(text: string, cluster: Cluster): string;
     egressOf(cluster: Cluster): Egress | undefined;
+    /** The ports of the deployment that they may dial. */
+    portsOf(cluster: Cluster): readonly number[];
   };
   /** Present where processes get adapters. Once `watched` is set, those of later deployments tell which functions run. */
   readonly coverage?: { watched?: Pick<CoverageSettings, 'root' | 'files'> | undefined };
+  /** Its deployments refuse the addresses that the description does not name. */
+  readonly refusesOutside?: boolean;
   /** Present where `outside` leads a host somewhere. */
   outsideOf?(cluster: Cluster): Outside | undefined;
   /** Of a mail server that the run has built in. */

@@ -10,7 +10,7 @@ from typing import Any
 
 from .. import run, tool
 from ..hooks import Function
-from . import egress_log, hosts, own_ports
+from . import egress_log, hosts, own_ports, passage
 from .refusal import refuse
 
 INTERNET = (AF_INET, AF_INET6)
@@ -68,23 +68,40 @@ def has_host(link: Any, address: Any) -> bool:
     return link.family in INTERNET and isinstance(address, tuple) and len(address) >= 2
 
 
-def lead(host: object, port: object) -> int | None:
+def lead(host: object, port: object, is_native: bool = False) -> int | None:
     """Returns the port on loopback to dial instead. An address without a route is checked."""
-    routed = hosts.routed_port(hosts.name_of(host), port)
+    name = hosts.name_of(host)
+    routed = hosts.routed_port(name, port)
     if routed is None:
-        check(host, port)
-        _count_call(hosts.name_of(host), port)
+        if _is_foreign(host, port, False):
+            _check_foreign(name, port, is_native)
+        is_known = port in _allowed or port in _direct_ports
+        if run.settings and not (hosts.is_local(name) and (is_known or own_ports.is_own(port, False))):
+            _ask_tool(hosts.address_of(name, port))
     return routed
 
 
-def _count_call(name: str, port: object) -> None:
-    """The tool bounds the connections that the tests repeat in its workers."""
-    if not run.settings or run.is_fork or _is_managing_containers.get():
+def lead_path(path: Any) -> None:
+    check_path(path)
+    if run.settings and isinstance(path, str | bytes) and fsdecode(path).startswith("/"):
+        _ask_tool(fsdecode(path))
+
+
+def _ask_tool(target: str) -> None:
+    if not run.is_fork and not tool.tell("dial", target=target, isOfContainers=_is_managing_containers.get())["isAllowed"]:
+        raise ConnectionRefusedError(ECONNREFUSED, f"qflow-chaos refuses to repeat the connection to {target}")
+
+
+def check_passed(link: Any) -> None:
+    """Before data goes out over a connection, which may have passed at an earlier time."""
+    if not passage.passed:
         return
-    if hosts.is_local(name) and (port in _allowed or port in _direct_ports or own_ports.is_own(port, False)):
+    try:
+        peer = link.getpeername()
+    except OSError:
         return
-    if not tool.tell("dial", target=f"{name}:{port}")["isAllowed"]:
-        raise ConnectionRefusedError(ECONNREFUSED, f"qflow-chaos refuses to repeat the connection to {name}:{port}")
+    if has_host(link, peer) and (hosts.address_of(hosts.name_of(peer[0]), peer[1]) in passage.passed):
+        _check_foreign(hosts.name_of(peer[0]), peer[1])
 
 
 def check_socket(link: Any, address: Any) -> None:
@@ -106,8 +123,9 @@ def check(host: object, port: object, is_datagram: bool = False) -> None:
 
 def drops(link: Any, address: Any) -> bool:
     """Any datagram may get lost, so a case that drops a metric keeps its verdict."""
-    is_dropped = run.is_fork and is_udp(link) and has_host(link, address) and _is_foreign(address[0], address[1], True)
-    if is_dropped:
+    is_in_worker = bool(run.settings) and not run.is_observing
+    is_dropped = is_in_worker and is_udp(link) and has_host(link, address) and _is_foreign(address[0], address[1], True)
+    if is_dropped and run.is_fork:
         tool.tell("refused", kind="datagram", target=name_of(address))
     return is_dropped
 
@@ -117,7 +135,7 @@ def _is_foreign(host: object, port: object, is_datagram: bool) -> bool:
         return False
     is_named = port in _allowed or (port in _direct_ports and not run.is_fork)
     is_local = hosts.is_local(hosts.name_of(host))
-    return not (is_local and (is_named or (run.egress and own_ports.is_own(port, is_datagram))))
+    return not (is_local and (is_named or ((run.egress or not run.is_fork) and own_ports.is_own(port, is_datagram))))
 
 
 def name_of(address: Any) -> str:
@@ -140,9 +158,9 @@ def _check_reverse_lookup(host: str) -> None:
     _check_foreign(name, None)
 
 
-def _check_foreign(name: str, port: object) -> None:
+def _check_foreign(name: str, port: object, is_native: bool = False) -> None:
     target = f"{name}:{port}" if port else name
-    is_refused = run.refuses or run.is_fork
+    is_refused = run.refuses or run.is_fork or passage.is_closed_for(name, port)
     if not run.egress:
         if is_refused:
             refuse("connection", target)
@@ -150,6 +168,8 @@ def _check_foreign(name: str, port: object) -> None:
     # A route carries no datagrams and no queries, but the description does name its address.
     is_named = hosts.routed_port(name, port) if port else hosts.has_route(name)
     if not is_named:
-        egress_log.log_address(name, port, is_refused)
+        egress_log.log_address(name, port, is_refused, is_native)
     if is_refused:
         raise ConnectionRefusedError(ECONNREFUSED, f'qflow-chaos refuses {target}. Add it under "outside".')
+    if run.pass_file:
+        passage.passed.add(hosts.address_of(name, port))

@@ -52,6 +52,6 @@ def _lead_libpq(driver: Any, given: dict[str, str]) -> dict[str, object]:
 
 def _lead(driver: Any, host: str, port: int) -> int | None:
     try:
-        return connections.lead(host, port)
+        return connections.lead(host, port, is_native=True)
     except ConnectionRefusedError as error:
         raise driver.OperationalError(*error.args) from None

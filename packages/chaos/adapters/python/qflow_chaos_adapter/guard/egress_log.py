@@ -31,9 +31,10 @@ def log_pids() -> None:
     register_at_fork(after_in_child=log_fork)
 
 
-def log_address(name: str, port: object, is_refused: bool) -> None:
+def log_address(name: str, port: object, is_refused: bool, is_native: bool) -> None:
     host = "localhost" if hosts.is_local(name) else name[:_MOST_HOST_LENGTH]
-    line = dumps({"host": host, "port": port} if isinstance(port, int) and 0 < port < 2**16 else {"host": host})
+    address = {"host": host, "port": port} if isinstance(port, int) and 0 < port < 2**16 else {"host": host}
+    line = dumps({**address, "isNative": True} if is_native and run.pass_file and not is_refused else address)
     if line not in _logged and len(_logged) < _MOST_ADDRESSES:
         _logged.add(line)
         _append(line, 2 * _FULL_BYTES)

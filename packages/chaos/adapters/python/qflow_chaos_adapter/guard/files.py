@@ -1,32 +1,31 @@
-"""Refuses changes to files that are older than the run, and enters all other changes in the journal."""
+"""Enters each change of a case in the journal, and refuses a change that could not be undone safely."""
 
 import os
-import sys
-from fcntl import fcntl
-from os import fsdecode, listdir, readlink
-from os.path import join, realpath, split
+from os import listdir
+from os.path import join
 from stat import S_ISCHR, S_ISDIR
 from typing import Any
 
 from .. import hooks, run, tool
-from .birth import born_at_ms
+from . import shared_files
 from .journal import Journal, status_of
+from .paths import WRITING, content_of, entry_of, is_bytecode
 from .refusal import refuse
 
-WRITING = os.O_WRONLY | os.O_RDWR | os.O_CREAT | os.O_TRUNC
-_F_GETPATH_OF_MACOS = 50
+_MOST_UNDONE_BYTES = 16 * 2**20
 
 
 def checks(journal: Journal) -> dict[str, hooks.Function]:
     def record(path: str) -> None:
-        tool.tell("write", path=path)
+        if run.shares_files:
+            tool.tell("write", path=path)
         journal.record(path)
 
     def change(path: str) -> None:
         if is_bytecode(path):
             return
         status = status_of(path)
-        if status is not None and born_at_ms(path, status) < run.settings["startedAtMs"]:
+        if status is not None and not _may_change(path, status):
             refuse("file", path)
         record(path)
 
@@ -47,7 +46,7 @@ def checks(journal: Journal) -> dict[str, hooks.Function]:
     def open_file(file: Any, _mode: object, flags: int) -> None:
         if isinstance(file, int) or not flags & WRITING or file in run.logs:
             return
-        path = _content(file)
+        path = content_of(file)
         status = status_of(path)
         if status is None or not (flags & os.O_EXCL or S_ISDIR(status.st_mode) or S_ISCHR(status.st_mode)):
             change(path)
@@ -63,30 +62,13 @@ def checks(journal: Journal) -> dict[str, hooks.Function]:
         "open": open_file,
         "os.rename": rename,
         "os.mkdir": lambda path, _mode, folder: create(entry_of(path, folder)),
-        "sqlite3.connect": lambda path: create(_content(path)),
+        "sqlite3.connect": lambda path: create(content_of(path)),
         **dict.fromkeys(("os.link", "os.symlink"), lambda _, path, *folders: create(entry_of(path, folders[-1]))),
         **dict.fromkeys(("os.remove", "os.rmdir"), lambda path, folder: change(entry_of(path, folder))),
-        **dict.fromkeys(("os.chmod", "os.chown", "os.utime"), lambda path, *rest: change(_content(path, rest[-1]))),
-        **dict.fromkeys(("os.truncate", "os.setxattr", "os.removexattr"), lambda path, *_: change(_content(path))),
+        **dict.fromkeys(("os.chmod", "os.chown", "os.utime"), lambda path, *rest: change(content_of(path, rest[-1]))),
+        **dict.fromkeys(("os.truncate", "os.setxattr", "os.removexattr"), lambda path, *_: change(content_of(path))),
     }
 
 
-def is_bytecode(path: str) -> bool:
-    """Without this cache, every fork would compile the modules that a request imports."""
-    return "__pycache__" in path.split("/")[-2:]
-
-
-def entry_of(path: Any, folder: int) -> str:
-    """The absolute path of a name in its folder, which may be that of a link."""
-    parent, name = split(fsdecode(path).rstrip("/") or "/")
-    return join(realpath(parent if folder < 0 else join(_path_of(folder), parent)), name)
-
-
-def _content(file: Any, folder: int = -1) -> str:
-    return _path_of(file) if isinstance(file, int) else realpath(entry_of(file, folder))
-
-
-def _path_of(descriptor: int) -> str:
-    if sys.platform == "darwin":
-        return fsdecode(fcntl(descriptor, _F_GETPATH_OF_MACOS, bytes(1024)).rstrip(b"\0"))
-    return readlink(f"/proc/self/fd/{descriptor}")
+def _may_change(path: str, status: os.stat_result) -> bool:
+    return status.st_size <= _MOST_UNDONE_BYTES if run.is_sandboxed else shared_files.is_own(path)

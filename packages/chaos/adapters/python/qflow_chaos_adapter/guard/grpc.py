@@ -15,7 +15,7 @@ def install(module: Any) -> None:
     def open_channel(original: Any, channel: Any, /, target: Any, options: Any, *args: Any, **kwargs: Any) -> None:
         if not str(target).startswith(("unix:", "unix-abstract:")) and (parts := _TARGET.fullmatch(str(target))):
             try:
-                if port := connections.lead(parts[1], int(parts[2] or 443)):
+                if port := connections.lead(parts[1], int(parts[2] or 443), is_native=True):
                     target, options = f"{run.HOST}:{port}", (*options, ("grpc.default_authority", parts[1]))
             except ConnectionRefusedError:
                 target = f"unix:{os.devnull}/refused-by-qflow-chaos"

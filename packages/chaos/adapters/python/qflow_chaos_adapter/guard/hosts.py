@@ -41,6 +41,11 @@ def is_local(name: str) -> bool:
     return name in of_machine or bool(_LOOPBACK.fullmatch(name))
 
 
+def address_of(name: str, port: object) -> str:
+    """As the tool spells it."""
+    return f"{'localhost' if is_local(name) else name}:{port}"
+
+
 def is_address(host: str) -> bool:
     for family in (AF_INET, AF_INET6):
         with suppress(OSError, ValueError):

@@ -7,35 +7,40 @@ _ALWAYS = {
     "socket": "guard.sockets:install",
     "gevent.socket": "guard.sockets:install_in_gevent",
     "pycurl": "guard.pycurl:install",
-    "uvloop": "forks.uvloop:install" if run.settings or run.refuses else "guard.uvloop:install",
+    "grpc._channel": "guard.grpc:install",
+    "grpc.aio._channel": "guard.grpc:install",
+    "uvloop": "forks.uvloop:install" if run.settings or run.refuses or run.pass_file else "guard.uvloop:install",
 }
 _WITH_EGRESS = {
     "ssl": "guard.trust:install",
     "aiohttp.resolver": "guard.pycares:remember_names",
     "eventlet.support.greendns": "guard.sockets:hook_lookups",
-    "grpc._channel": "guard.grpc:install",
-    "grpc.aio._channel": "guard.grpc:install",
 }
+_IN_TESTS = {"testcontainers.core.docker_client": "guard.containers:install_in_client"}
 _IN_SERVERS = {
     "psycopg": "guard.databases:install_in_psycopg",
     "psycopg2": "guard.databases:install_in_psycopg2",
     "MySQLdb.connections": "guard.databases:install_in_mysqlclient",
 }
-_WHERE_REFUSING = {
-    "pycares": "guard.pycares:install",
+_WHERE_REFUSING = {"pycares": "guard.pycares:install"}
+_WHERE_PASSING = {"ssl": "guard.sockets:install_in_ssl"}
+_FOR_CHILDREN = {
     "subprocess": "guard.children:install",
     "gevent.subprocess": "guard.children:install",
 }
 
 
 def install() -> None:
-    for library, hook in {
-        **_ALWAYS,
-        **(_WITH_EGRESS if run.egress else {}),
-        **({} if run.settings else _IN_SERVERS),
-        **(_WHERE_REFUSING if run.refuses else {}),
-    }.items():
-        hooks.register(library, hook)
+    for hooks_by_library in (
+        _ALWAYS,
+        _WITH_EGRESS if run.egress else {},
+        _IN_TESTS if run.settings else _IN_SERVERS,
+        _WHERE_REFUSING if run.refuses else {},
+        _WHERE_PASSING if run.pass_file else {},
+        _FOR_CHILDREN if run.refuses or run.pass_file or run.shares_files else {},
+    ):
+        for library, hook in hooks_by_library.items():
+            hooks.register(library, hook)
     if run.refuses:
         hooks.audit(connections.checks(set()))
     # This line comes last, since the tool takes it as proof of the guard.

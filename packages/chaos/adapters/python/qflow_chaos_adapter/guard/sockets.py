@@ -32,6 +32,13 @@ def install_in_gevent(module: Any) -> None:
     hook_lookups(_socketcommon)
 
 
+def install_in_ssl(module: Any) -> None:
+    @hooks.wrap(module.SSLSocket, "send", "write")
+    def send(original: Any, link: Any, /, *args: Any, **kwargs: Any) -> Any:
+        connections.check_passed(link)
+        return original(link, *args, **kwargs)
+
+
 def in_family(family: int, address: str) -> str:
     return f"::ffff:{address}" if family == AF_INET6 else address
 
@@ -61,7 +68,7 @@ def _hook_class(kind: Any) -> None:
     @hooks.wrap(kind, "connect", "connect_ex")
     def connect(original: Any, link: Any, address: Any) -> Any:
         if not connections.has_host(link, address):
-            connections.check_path(address)
+            connections.lead_path(address)
         elif connections.is_udp(link):
             return _connect_udp(original, link, address)
         elif port := connections.lead(*address[:2]):
@@ -76,7 +83,10 @@ def _hook_class(kind: Any) -> None:
     def send(original: Any, link: Any, *args: Any) -> Any:
         # Only `sendmsg` has a fourth argument.
         address = (args[3:] and args[3]) or (_udp_peers and _udp_peers.get(link))
-        return _send(original, link, args, address) if address else original(link, *args)
+        if address:
+            return _send(original, link, args, address)
+        connections.check_passed(link)
+        return original(link, *args)
 
     # uvloop listens in native code, and `listen` binds a socket that has no port yet.
     @hooks.wrap(kind, "bind", "listen")
@@ -87,9 +97,6 @@ def _hook_class(kind: Any) -> None:
 
 
 def hook_lookups(module: Any) -> None:
-    if not run.egress:
-        return
-
     @hooks.wrap(module, "getaddrinfo")
     def look_up(original: Any, host: Any, port: Any, family: int = 0, *args: Any, **kwargs: Any) -> Any:
         name = hosts.name_of(host)

@@ -5,7 +5,7 @@ import threads from 'node:worker_threads';
 import { SETTINGS_VARIABLE } from '../../contract.ts';
 import { canPreload, preloadOption } from '../../launch/preload.ts';
 import { type Internal, wrap } from '../hooks/wrap.ts';
-import { isUnderTests, settings } from '../tool/settings.ts';
+import { isUnderTests, mayRefuse, settings } from '../tool/settings.ts';
 import { RELAY_VARIABLE, TURN_VARIABLE } from '../variables.ts';
 
 const PYTHON = join(__dirname, 'python');
@@ -15,8 +15,8 @@ function withAdapter(variables: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const NODE_OPTIONS = own.includes(__filename) ? own : `${preloadOption(__filename)} ${own}`.trim();
   const turn = process.env[TURN_VARIABLE] && { [TURN_VARIABLE]: '1' };
   const forNode = { [SETTINGS_VARIABLE]: JSON.stringify(settings), ...turn, ...variables, NODE_OPTIONS };
-  if (!settings.egress?.refuses) return forNode;
-  const { trustFile } = settings.egress;
+  if (!mayRefuse) return forNode;
+  const trustFile = settings.egress?.trustFile;
   const PYTHONPATH = folders.includes(PYTHON) ? folders : [PYTHON, folders].filter(Boolean).join(delimiter);
   return { ...(trustFile && { NODE_EXTRA_CA_CERTS: trustFile }), ...forNode, PYTHONPATH };
 }

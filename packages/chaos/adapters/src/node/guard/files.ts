@@ -7,8 +7,8 @@ import { isGuarding } from '../pause/memory.ts';
 import { state } from '../pause/state.ts';
 import { position } from '../runners/progress.ts';
 import { tell } from '../tool/channel.ts';
-import { settings, shortPath } from '../tool/settings.ts';
-import { isJournalWorking, isOld, noteCreated, oldIn, save, statsOf } from './journal.ts';
+import { settings, sharesFiles, shortPath } from '../tool/settings.ts';
+import { isJournalWorking, isOld, mayChange, noteCreated, noteMade, oldIn, save, statsOf } from './journal.ts';
 import { isCompiling, refusal, tellRefusal } from './refusal.ts';
 
 interface Change {
@@ -72,6 +72,11 @@ function opened(result: Internal, [path, flags]: Internal[]): void {
   }
 }
 
+function noteTemporary(folder: string): void {
+  noteMade(entry(folder));
+  if (state.isPaused && !isCompiling()) noteCreated(entry(folder));
+}
+
 const CONTENT: Change = { pathsOf: ([file]) => contentOf(file) };
 
 const CHANGES: Readonly<Record<string, Change>> = {
@@ -83,7 +88,7 @@ const CHANGES: Readonly<Record<string, Change>> = {
   'copyFile cp': { pathsOf: ([source, target]) => copiesOf(absolute(source), absolute(target)), replaces: () => true },
   rename: { pathsOf: ([from, to]) => [entry(from), entry(to)], replaces: () => true },
   mkdir: { pathsOf: ([path]) => [entry(path)].filter((one) => !statsOf(one)) },
-  mkdtemp: { pathsOf: () => [], after: (path) => state.isPaused && !isCompiling() && noteCreated(entry(path)) },
+  mkdtemp: { pathsOf: () => [], after: noteTemporary },
   open: {
     pathsOf: ([path, flags]) => (writes(flags) ? contentOf(path) : []),
     replaces: ([, flags]) => /^(w(?!x)|r\+)/.test(flags),
@@ -91,18 +96,20 @@ const CHANGES: Readonly<Record<string, Change>> = {
   },
 };
 
-/** Workers share one file system, so the tool hears of each file that a case changes, or that a test replaces or removes. */
+/** Where workers share their files, the tool hears of each file that a case changes, or that a test replaces or removes. */
 function tellWrite(path: string): void {
   if (!state.toldFiles.has(path)) tell('write', { path });
   state.toldFiles.add(path);
 }
 
 function check({ pathsOf, replaces }: Change, args: Internal[]): void {
-  const isOfTest = position.test !== undefined && replaces?.(args) === true && !isJournalWorking();
-  if (!isGuarded() && !isOfTest) return;
+  const mayMakeFile = sharesFiles && typeof args[0] !== 'number' && !isJournalWorking();
+  if (!isGuarded() && !mayMakeFile) return;
   const paths = pathsOf(args).filter((path) => path !== real(settings.stacksFile));
   if (paths.length === 0 || isCompiling()) return;
-  if (state.isPaused || isOfTest) paths.forEach(tellWrite);
+  for (const path of paths) if (mayMakeFile && !statsOf(path)) noteMade(path);
+  const isOfTest = position.test !== undefined && replaces?.(args) === true;
+  if (sharesFiles && (state.isPaused || isOfTest)) paths.forEach(tellWrite);
   if (!isGuarded()) return;
   // After the cases, a change to a newer file is the test's own, and stays.
   const old = paths.map(state.isPaused ? save : oldIn).find(Boolean);
@@ -140,12 +147,14 @@ function guard(name: string, change: Change): void {
   });
 }
 
-/** An error would end a logger's stream for all later tests, so the lines for an old log are dropped. */
+/** An error would end a logger's stream for all later tests, so the lines for a log that is out of bounds are dropped. */
 function dropOldLogs(name: string): void {
   wrap(fs, name, (write, [descriptor, ...rest]) => {
-    const stats = isGuarded() && descriptors.get(descriptor)?.appends ? files.fstatSync(descriptor) : undefined;
-    if (!stats?.isFile() || !isOld(stats)) return write(descriptor, ...rest);
-    if (!state.isPaused) tellRefusal('file', shortPath(descriptors.get(descriptor)!.path));
+    const { path = '', appends } = descriptors.get(descriptor) ?? {};
+    const stats = isGuarded() && appends ? files.fstatSync(descriptor) : undefined;
+    const isDropped = stats?.isFile() && (state.isPaused ? !mayChange(real(path), stats) : isOld(stats));
+    if (!isDropped) return write(descriptor, ...rest);
+    if (!state.isPaused) tellRefusal('file', shortPath(path));
     nowhere ??= files.openSync('/dev/null', 'w');
     return write(nowhere, ...rest);
   });

@@ -1,9 +1,12 @@
 import type { Stats } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { MOST_UNDONE_BYTES } from '../../contract.ts';
 import { files } from '../hooks/originals.ts';
-import { settings } from '../tool/settings.ts';
+import { settings, sharesFiles } from '../tool/settings.ts';
 
 const undos = new Map<string, () => void>();
+/** The paths that this process has made. */
+const made = new Set<string>();
 let isWorking = false;
 
 /** Some functions of `fs` call others, and so come back to the guard. */
@@ -28,6 +31,16 @@ export function oldIn(path: string): string | undefined {
   const names = stats?.isDirectory() ? files.readdirSync(path) : [];
   return names.map((name) => oldIn(join(path, name))).find(Boolean);
 }
+
+export function noteMade(path: string): void {
+  if (sharesFiles) made.add(path);
+}
+
+const isOwn = (path: string): boolean => made.has(path) || (path !== '/' && isOwn(dirname(path)));
+
+/** Whether a case may change it. Without a sandbox, an undo would also erase the writes of whoever else uses that file. */
+export const mayChange = (path: string, { size }: Stats): boolean =>
+  sharesFiles ? isOwn(path) : size <= MOST_UNDONE_BYTES;
 
 const remove = (path: string) => statsOf(path) && files.rmSync(path, { recursive: true, force: true });
 
@@ -55,11 +68,11 @@ function undoOf(path: string, stats: Stats): () => void {
   };
 }
 
-/** Saves a path with all below it before a change. Returns a path that is older than the run, if it meets one. */
+/** Saves a path with all below it before a change. Returns a path that cases may not change, if it meets one. */
 export function save(path: string): string | undefined {
   const stats = statsOf(path);
   if (stats === undefined) return statsOf(dirname(path)) ? void noteCreated(path) : save(dirname(path));
-  if (isOld(stats)) return path;
+  if (!mayChange(path, stats)) return path;
   if (!undos.has(path) && (stats.isFile() || stats.isDirectory() || stats.isSymbolicLink())) {
     const undo = undoOf(path, stats);
     undos.set(path, () => {

@@ -1,4 +1,4 @@
-// Tests often repeat their set-up, such as a command that migrates, or a call that empties a mock.
+// Tests often repeat their set-up, such as a command that migrates.
 import { createHash } from 'node:crypto';
 import { hasServed, isAfterCases } from '../pause/memory.ts';
 import { isInApplication, serving } from '../pause/state.ts';

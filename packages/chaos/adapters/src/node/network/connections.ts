@@ -1,10 +1,11 @@
-// Routes, passes or refuses each connection: from the first pause on, and with `egress` at all times.
+// Routes, passes or refuses each new connection.
 import net from 'node:net';
+import { resolve } from 'node:path';
+import type { PassFile } from '../../contract.ts';
 import { refusal } from '../guard/refusal.ts';
-import { repeatsSetUp } from '../guard/set-up.ts';
-import { setTimeout } from '../hooks/originals.ts';
+import { files, setTimeout } from '../hooks/originals.ts';
 import { type Around, type Internal, wrap } from '../hooks/wrap.ts';
-import { isGuarding } from '../pause/memory.ts';
+import { quietly } from '../lines/hooks.ts';
 import { isManagingContainers, mayBeOfCase } from '../pause/state.ts';
 import { tell } from '../tool/channel.ts';
 import { isUnderTests, settings } from '../tool/settings.ts';
@@ -28,15 +29,19 @@ export const isNamedPort = (to: Destination): boolean => namedPorts.has(Number(t
 
 /** No reset reaches such a child, so cases may not call it. */
 export const isOfChild = (to: Destination): boolean =>
-  (egress !== undefined || isGuarding()) && !mayBeOfCase() && isLoopback(to) && isPortOfChild(Number(to.port));
+  !mayBeOfCase() && isLoopback(to) && isPortOfChild(Number(to.port));
 
-const isAlwaysRefused = ({ path }: Destination): boolean => !path && egress?.refuses === true;
+/** In the spelling of the tool. */
+const targetOf = (to: Destination): string => (isLoopback(to) ? `localhost:${to.port}` : addressOf(to));
 
-export const refusesForeign = (to: Destination): boolean => isGuarding() || isAlwaysRefused(to);
+function isPassageClosedFor(to: Destination): boolean {
+  if (egress?.passFile === undefined) return false;
+  const passing: PassFile = quietly(() => JSON.parse(files.readFileSync(egress.passFile!, 'utf8'))) ?? [];
+  return passing !== 'all' && !passing.includes(targetOf(to));
+}
 
-/** The tests may connect there again after cases, and each write is then checked by itself. */
-export const mayReconnect = (to: Destination): boolean =>
-  !isAlwaysRefused(to) && (repeatsSetUp('connect', addressOf(to)) || isOfChild(to));
+export const refusesForeign = (to: Destination): boolean =>
+  mayBeOfCase() || (!to.path && (egress?.refuses === true || isPassageClosedFor(to)));
 
 /** Reports an address outside the run. Returns the error for the application, if the address is refused. */
 export function checkForeign(to: Destination): Error | undefined {
@@ -51,17 +56,22 @@ export function checkForeign(to: Destination): Error | undefined {
   return Object.assign(error, { code: 'ECONNREFUSED', syscall: 'connect', address, port });
 }
 
-/** The tool bounds the connections that the tests repeat in its workers. */
-function countCall(to: Destination): Error | undefined {
-  if (!isUnderTests || to.path || (isLoopback(to) && isPortOfChild(Number(to.port)))) return undefined;
-  if (tell('dial', { target: addressOf(to) }).isAllowed) return undefined;
-  const error = new Error(`qflow-chaos refuses to repeat the connection to ${addressOf(to)}`);
+function askTool(to: Destination): Error | undefined {
+  if (!isUnderTests || to.path?.startsWith('\0')) return undefined;
+  const target = to.path ? resolve(to.path) : targetOf(to);
+  if (tell('dial', { target, isOfContainers: isManagingContainers() }).isAllowed) return undefined;
+  const error = new Error(`qflow-chaos refuses to repeat the connection to ${target}`);
   return Object.assign(error, { code: 'ECONNREFUSED' });
 }
 
 /** The options and the listener, from any form of the arguments of `connect`. */
 export const normalized = (args: Internal[]): Internal[] =>
   Array.isArray(args[0]) ? args[0] : (net as Internal)._normalizeArgs(args);
+
+function errorFor(to: Destination): Error | undefined {
+  if (isNamedPort(to) || isOwn(to) || isOfChild(to)) return undefined;
+  return (isManagingContainers() ? undefined : checkForeign(to)) ?? askTool(to);
+}
 
 const guard: Around = (connect, args, socket) => {
   const [to, listener] = normalized(args);
@@ -73,8 +83,7 @@ const guard: Around = (connect, args, socket) => {
     socket._host = nameOf(to.host);
     return socket;
   }
-  const passes = isNamedPort(to) || isOwn(to) || isOfChild(to) || isManagingContainers();
-  const error = passes ? undefined : ((mayReconnect(to) ? undefined : checkForeign(to)) ?? countCall(to));
+  const error = errorFor(to);
   if (error === undefined) return connect(...args);
   // After a failed lookup the socket is as after any failed connection, and can connect again.
   const lookup = (_host: string, _options: unknown, done: (error: Error) => void) => setTimeout(done, 0, error);

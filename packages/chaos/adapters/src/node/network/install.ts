@@ -1,10 +1,11 @@
 import { syncBuiltinESMExports } from 'node:module';
 import { isMainThread } from 'node:worker_threads';
 import { followChildren, followThreads } from '../guard/children.ts';
-import { isUnderTests, settings } from '../tool/settings.ts';
+import { isUnderTests, mayRefuse, settings, sharesFiles } from '../tool/settings.ts';
 import { guardConnections } from './connections.ts';
 import { logPid } from './egress-log.ts';
 import { guardLookups } from './lookups.ts';
+import { guardOpenConnections } from './open-connections.ts';
 import { watchListeners } from './own-ports.ts';
 import { trustRun } from './trust.ts';
 import { guardUdp } from './udp.ts';
@@ -13,14 +14,15 @@ import { guardUdp } from './udp.ts';
 export function guardNetwork(isLauncher: boolean): void {
   const { egress } = settings;
   // npm's search for updates is no call of the application, and deserves no warning.
-  if (egress?.refuses || !isLauncher) {
+  if (mayRefuse || !isLauncher) {
     guardConnections();
+    if (isUnderTests || egress?.passFile) guardOpenConnections();
     guardUdp();
     watchListeners();
     if (egress) guardLookups();
     if (egress?.trustFile) trustRun(egress.trustFile);
-    if (egress?.refuses || isUnderTests) followChildren();
-    if (egress?.refuses) followThreads();
+    if (mayRefuse || isUnderTests) followChildren();
+    if (mayRefuse || sharesFiles) followThreads();
     syncBuiltinESMExports();
   }
   // This line comes last, since the tool takes it as proof of the guard.

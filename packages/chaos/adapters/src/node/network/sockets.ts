@@ -1,47 +1,23 @@
-import http2 from 'node:http2';
+// Leads the connections of drivers to the run's stores.
 import net, { type Socket } from 'node:net';
 import tls from 'node:tls';
 import type { OwnStore } from '../../contract.ts';
-import { repeatsSetUp } from '../guard/set-up.ts';
 import { libraryNamed } from '../hooks/library.ts';
 import type { Around, Internal } from '../hooks/wrap.ts';
-import { isGuarding } from '../pause/memory.ts';
 import { state } from '../pause/state.ts';
 import { openConnection, type StoreConnection } from '../stores/connections.ts';
 import { stopAtStoreBytes, storeFor } from '../stores/recognize.ts';
 import { tell } from '../tool/channel.ts';
-import {
-  checkForeign,
-  isNamedPort,
-  isOfChild,
-  mayReconnect,
-  normalized,
-  refusesForeign,
-  routeOf,
-} from './connections.ts';
+import { normalized } from './connections.ts';
 import { isMockSocket } from './mock-sockets.ts';
-import { addressOf, type Destination, isOwn, isUsedByApplication, noteSender } from './own-ports.ts';
-
-interface Peer {
-  readonly to: Destination;
-  readonly kind: 'own' | 'service' | 'foreign';
-  hasWritten?: boolean;
-}
+import { peers } from './open-connections.ts';
+import { addressOf, isUsedByApplication, noteSender } from './own-ports.ts';
 
 const { wrap, need } = libraryNamed('Node.js', () => process.versions.node);
 const stores = new WeakMap<Socket, StoreConnection>();
-const peers = new WeakMap<Socket, Peer>();
+const haveWritten = new WeakSet<Socket>();
 /** By address. The real socket behind a mock socket connects later, where no stack shows its driver. */
 const storesOfMocks = new Map<string, OwnStore>();
-
-function peerAt(to: Destination): Peer {
-  if (routeOf(to) !== undefined) return { to, kind: 'service' };
-  return { to, kind: isOwn(to) ? 'own' : isNamedPort(to) ? 'service' : 'foreign' };
-}
-
-/** For a connection that is open already. */
-const refusalOf = ({ kind, to }: Peer) =>
-  isGuarding() && kind === 'foreign' && !isOfChild(to) ? checkForeign(to) : undefined;
 
 const lead: Around = (connect, args, socket) => {
   need((net as Internal)._normalizeArgs, '_normalizeArgs');
@@ -54,8 +30,6 @@ const lead: Around = (connect, args, socket) => {
     stores.set(socket, openConnection(store, socket));
     return connect({ host: '127.0.0.1', port: store.proxiedPort }, listener ?? undefined);
   }
-  const peer = peerAt(to);
-  if (isMock || peer.kind !== 'foreign' || !refusesForeign(to) || mayReconnect(to)) peers.set(socket, peer);
   return connect(...args);
 };
 
@@ -71,33 +45,15 @@ const inspect: Around = (write, args, socket) => {
   const peer = peers.get(socket);
   if (peer === undefined) return write(...args);
   if (peer.kind === 'own') noteSender(socket);
-  if (peer.kind === 'foreign' && !peer.hasWritten) stopAtStoreBytes(bytes(), addressOf(peer.to));
-  peer.hasWritten = true;
-  const isSetUp = peer.kind === 'foreign' && repeatsSetUp(addressOf(peer.to), bytes());
-  const error = isSetUp ? undefined : refusalOf(peer);
-  return error === undefined ? write(...args) : done(error);
+  if (peer.kind === 'foreign' && !haveWritten.has(socket)) stopAtStoreBytes(bytes(), addressOf(peer.to));
+  haveWritten.add(socket);
+  return write(...args);
 };
 
 const upgrade: Around = (connect, args) => {
-  const plain = args.find((one) => one?.socket)?.socket;
-  const [store, peer] = [stores.get(plain), peers.get(plain)];
+  const store = stores.get(args.find((one) => one?.socket)?.socket);
   if (store !== undefined) tell('stop', { cause: 'needs-tls', protocol: store.protocol });
-  const secure = connect(...args);
-  if (peer !== undefined) peers.set(secure, peer);
-  return secure;
-};
-
-/** A session of HTTP/2 writes past its socket. */
-const guardSession: Around = (connect, args) => {
-  const session = connect(...args);
-  const { hostname, port, protocol } = typeof args[0] === 'string' ? new URL(args[0]) : args[0];
-  const peer = peerAt({ host: hostname, port: port || (protocol === 'http:' ? 80 : 443) });
-  wrap(session, 'request', (request, given) => {
-    const error = refusalOf(peer);
-    if (error !== undefined) throw error;
-    return request(...given);
-  });
-  return session;
+  return connect(...args);
 };
 
 /** Both ends of a test's connection are idle throughout a pause. */
@@ -111,5 +67,4 @@ export function hookSockets(): void {
   wrap(net.Socket.prototype, '_writeGeneric', inspect);
   wrap(net.Socket.prototype, '_onTimeout', outlastPause);
   wrap(tls, 'connect', upgrade);
-  wrap(http2, 'connect', guardSession);
 }

@@ -2,9 +2,8 @@ import { Socket } from 'node:dgram';
 import { tellRefusal } from '../guard/refusal.ts';
 import { nextTick } from '../hooks/originals.ts';
 import { type Internal, wrap } from '../hooks/wrap.ts';
-import { isGuarding } from '../pause/memory.ts';
 import { state } from '../pause/state.ts';
-import { settings } from '../tool/settings.ts';
+import { isInWorker, settings } from '../tool/settings.ts';
 import { checkForeign, isNamedPort } from './connections.ts';
 import { addressOf, claimPort, type Destination, isOwn } from './own-ports.ts';
 
@@ -24,11 +23,11 @@ export function guardUdp(): void {
     return bind(...args);
   });
   wrap(Socket.prototype, 'send', (send, args, socket) => {
-    const to = (isGuarding() || settings.egress) && destinationOf(socket, args);
+    const to = (isInWorker || settings.egress) && destinationOf(socket, args);
     if (!to || isNamedPort(to) || isOwn(to, 'udp')) return send(...args);
     // Any datagram may get lost, so a case that drops a metric keeps its verdict.
     if (state.isPaused) tellRefusal('datagram', addressOf(to));
-    const error = state.isPaused ? null : checkForeign(to);
+    const error = isInWorker ? null : checkForeign(to);
     if (error === undefined) return send(...args);
     const done = args[args.length - 1];
     if (typeof done === 'function') nextTick(done, error);

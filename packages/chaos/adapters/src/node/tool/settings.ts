@@ -7,6 +7,14 @@ export const settings: Required<Settings> = JSON.parse(process.env[SETTINGS_VARI
 /** A server has no `tests`, so the modules that it loads ask this first. */
 export const isUnderTests = settings.tests !== undefined;
 
+export const isInWorker = isUnderTests && !settings.tests.isObserving;
+
+/** Other workers and the developer's own programs use the same files. */
+export const sharesFiles = isInWorker && !settings.tests.isSandboxed;
+
+/** The adapter refuses unnamed addresses, always or at times. */
+export const mayRefuse = settings.egress?.refuses === true || settings.egress?.passFile !== undefined;
+
 export const root = files.realpathSync(settings.directory);
 
 /** Relative to the project where it lies inside. */

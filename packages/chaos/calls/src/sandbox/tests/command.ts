@@ -5,6 +5,7 @@ import {
   type Chosen,
   CoverageLog,
   claimsFolderOf,
+  denyingPorts,
   prepareScripts,
   storeVariables,
   TEST_CODE,
@@ -12,7 +13,7 @@ import {
   variablesInFiles,
   variablesOfClients,
 } from '@qflow/adapters';
-import type { Cluster, ProgramExit } from '@qflow/core';
+import type { Cluster, ProgramExit, Sandbox } from '@qflow/core';
 import type { Application } from '@qflow/systems';
 import { stacksFileOf } from '../../code/stacks-file.ts';
 import { lastPartOf } from '../../model/named-functions.ts';
@@ -26,10 +27,13 @@ export const WORKER_LOG = 'worker.log';
 /** The part of the settings that the caller of a command decides on. */
 export type Given = Pick<TestSettings, 'only' | 'startedAtMs' | 'isObserving' | 'isMigrated'> & {
   readonly chosen?: Chosen | undefined;
+  readonly sandbox?: Sandbox | undefined;
+  /** See `Confinement`. */
+  readonly closedPorts?: readonly number[] | undefined;
 };
 
 /** Among the logs of the nodes, so it is masked and kept as they are. */
-export const logFileOf = (cluster: Cluster, name: string): string =>
+const logFileOf = (cluster: Cluster, name: string): string =>
   join(cluster.locate!(cluster.nodes[0]!).dataDirectory!, '../../logs', name);
 
 /** Runs the commands of `tests` with their adapters, until one fails. */
@@ -37,7 +41,7 @@ export async function runTests(
   { hosting, services }: Application,
   cluster: Cluster,
   stores: OwnStores,
-  { chosen, ...given }: Given & Pick<TestSettings, 'port' | 'token'>,
+  { chosen, sandbox, closedPorts, ...given }: Given & Pick<TestSettings, 'port' | 'token'>,
   signal: AbortSignal,
 ): Promise<ProgramExit> {
   if (cluster.commands === undefined)
@@ -66,6 +70,7 @@ export async function runTests(
     egress: tests!.egressOf(cluster),
     tests: {
       ...given,
+      isSandboxed: sandbox !== undefined,
       chosenFile,
       stores: stores.addresses,
       servicePorts,
@@ -79,14 +84,14 @@ export async function runTests(
     ...hosting.outsideOf?.(cluster)?.trust.variables(own, directory),
   };
   const options = { withStdout: true, signal, logFile: logFileOf(cluster, given.isObserving ? TESTS_LOG : WORKER_LOG) };
+  const ownPorts = [given.port, ...tests!.portsOf(cluster)];
+  const launcher = closedPorts ? denyingPorts(closedPorts.filter((port) => !ownPorts.includes(port))) : [];
   let exit: ProgramExit | undefined;
-  for (const [executable = '', ...words] of tests!.run) {
-    const ofScripts = prepareScripts(settings, executable, own.PATH);
-    exit = await cluster.commands.query(
-      { executable, arguments: words, environment: { ...environment, ...ofScripts }, directory },
-      UNBOUNDED_MS,
-      options,
-    );
+  for (const line of tests!.run) {
+    const [executable = '', ...words] = [...launcher, ...line];
+    const ofScripts = prepareScripts(settings, line[0]!, own.PATH);
+    const command = { executable, arguments: words, environment: { ...environment, ...ofScripts }, directory };
+    exit = await cluster.commands.query(sandbox?.wrap(command) ?? command, UNBOUNDED_MS, options);
     if (exit.code !== 0) break;
   }
   await rm(claimsFolderOf(settings), { recursive: true, force: true });

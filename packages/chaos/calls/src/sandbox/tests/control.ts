@@ -48,7 +48,8 @@ const schemas: { readonly [Name in keyof Messages]: z.ZodType<Message<Name>> } =
   end: z.object({ test: name, outcome: z.enum(['passed', 'failed', 'skipped']), error: optional(firstLine) }),
   share: z.object({ fixture: optional(name) }),
   migrated: z.object({}),
-  dial: z.object({ target: name }),
+  dial: z.object({ target: name, isOfContainers: optional(z.boolean()) }),
+  program: z.object({ name, urls: z.array(z.string()) }),
   write: z.object({ path: name }),
   login: z.object({ store: name, user: optional(name), database: optional(name) }),
   container: z.object({ store: name, user: optional(name), database: optional(name), dump: optional(z.string()) }),
@@ -101,7 +102,7 @@ const schemas: { readonly [Name in keyof Messages]: z.ZodType<Message<Name>> } =
 };
 
 interface Listener {
-  onMessage(): void;
+  onMessage(kind: keyof Messages): void;
   /** The adapter gets a 500 for it, and ends its process. */
   onError(thrown: unknown): void;
 }
@@ -113,7 +114,7 @@ export async function openControl(handlers: Handlers, listener: Listener) {
   async function replyTo<Name extends keyof Messages>(kind: Name, body: unknown) {
     const { data, error } = schemas[kind].safeParse(body);
     if (error) throw new TypeError(`an adapter sent a wrong "${kind}" at ${error.issues[0]!.path.join('.')}`);
-    listener.onMessage();
+    listener.onMessage(kind);
     return handlers[kind](data, Number(Object(body).pid));
   }
 

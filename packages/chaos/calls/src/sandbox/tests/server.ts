@@ -1,4 +1,3 @@
-import { appendFileSync } from 'node:fs';
 import { HEADERS, RESET_PATH } from '@qflow/adapters';
 import { isNodeEvent } from '@qflow/checkers';
 import type { CaseRun, Cluster } from '@qflow/core';
@@ -9,7 +8,6 @@ import type { Exit } from '../../harness/processes.ts';
 import { Untested } from '../../model/untested.ts';
 import { send } from '../../recording/upstream.ts';
 import { WAITS } from '../../trace/waits.ts';
-import { logFileOf } from './command.ts';
 import type { Message } from './control.ts';
 import { nameOfRefusal, refusedObstacle, refusedPart, replacedPart } from './wording.ts';
 
@@ -53,6 +51,7 @@ export class PausedServer implements Sandbox {
     return this.#pause?.hasDjango === true;
   }
 
+  /** @param pause with the ports that this process dials */
   enter(pause: Message<'pause'>, token: string): void {
     this.#pause = { ...pause, token };
     this.#refusals = [];
@@ -117,7 +116,7 @@ export class PausedServer implements Sandbox {
     const node = this.#node;
     if (this.#isCutting) return;
     this.lastError = summary;
-    appendFileSync(logFileOf(cluster, `${node}.err`), `${stack.slice(-LONGEST_STACK)}\n`, { mode: 0o600 });
+    cluster.appendError!(cluster.nodes[0]!, `${stack.slice(-LONGEST_STACK)}\n`);
     if (!isFatal) return;
     history.nodeEvent({ node, event: 'uncaught-error', value: null, honest: true, time: cluster.clock.nowNs() });
     this.#exits.push({

@@ -4,6 +4,7 @@ import { EndpointNames, isQuery, operationIn } from '../../model/endpoint-names.
 import { type Invocation, lacksResponse, overHttp } from '../../model/invocation.ts';
 import { namesFunction } from '../../model/named-functions.ts';
 import { endToEnd } from '../../recording/upstream.ts';
+import { Border } from './border.ts';
 import { type Given, runTests } from './command.ts';
 import { type Handlers, type Message, openControl } from './control.ts';
 import { findDroppedAdapter } from './dropped-adapter.ts';
@@ -15,8 +16,8 @@ const TICK_MS = 200;
 const UNDO_MS = 1_000;
 /** A build or a migration may come before the first test. */
 const IDLE_MS = { atStart: 900_000, later: 180_000 };
-/** The application may retry a refused call without end. The remaining tests then run in a new process. */
-const IDLE_AFTER_REFUSAL_MS = 20_000;
+/** A command that only retries a refused connection, so often and so recently, is ended after `idleMs`. */
+const RETRIES = { least: 5, lastWithinMs: 10_000, idleMs: 20_000 };
 
 /** A request of a test, with the headers that its adapter needs. */
 export interface Sendable {
@@ -49,14 +50,13 @@ export function endpointOf({ invocation, route }: Pick<Sendable, 'invocation' | 
 type Told = 'begin' | 'end' | 'share' | 'login' | 'migrated';
 
 /** Hears of the events of one run, and decides on its pauses. */
-export interface Follower extends Pick<Handlers, 'dial' | 'write'> {
+export interface Follower extends Pick<Handlers, 'dial'>, Partial<Pick<Handlers, 'write' | 'program'>> {
   /** These get their messages after the run has dealt with them. */
   readonly on?: { readonly [Name in Told]?: (message: Message<Name>, pid: number) => unknown };
   /** Whether the test is to pause before it. */
   wants(announced: Announced): boolean;
   onResponse(announced: Announced, response: Message<'response'>): unknown;
   onDeclined?(announced: Announced, message: Message<'decline'>): void;
-  onRefused?(refusal: Message<'refused'>): void;
   /** The name that the test which begins now had in the observed run. A name may have a random part. */
   nameOf?(test: string): string;
   /** Ends the command, which then has no `exit`. */
@@ -88,8 +88,8 @@ export class TestRun {
   #lastPaused: string | undefined;
   #pausedMs = 0;
   #heardAtMs = performance.now();
-  /** The last message has told of a refused call after cases. */
-  #mayBeRetrying = false;
+  /** The refused connections since the last other message. */
+  #retries = { count: 0, lastAtMs: 0 };
   #token = '';
   #wake = (): void => undefined;
 
@@ -106,10 +106,12 @@ export class TestRun {
     const { run, application } = this.#server.instruments;
     const stopping = this.#stopping;
     run.signal.throwIfAborted();
-    const { port, token, close } = await openControl(this.#handlers(), {
-      onMessage: () => {
+    const border = new Border(given.sandbox);
+    const { port, token, close } = await openControl(this.#handlers(border), {
+      onMessage: (kind) => {
+        if (kind === 'dial' && !given.isObserving) return;
         this.#heardAtMs = performance.now();
-        this.#mayBeRetrying = false;
+        this.#retries.count = 0;
       },
       onError: (thrown) => stopping.abort(thrown),
     });
@@ -122,7 +124,9 @@ export class TestRun {
       close();
       setTimeout(() => killing.abort(), this.#pause ? UNDO_MS : 0);
     });
-    const exited = runTests(application, run.cluster, this.#stores, { ...given, port, token }, signal);
+    const exited = border
+      .openExit(port)
+      .then(() => runTests(application, run.cluster, this.#stores, { ...given, port, token }, signal));
     exited.catch(() => undefined);
     const watching = setInterval(() => this.#watch(), TICK_MS);
     try {
@@ -140,6 +144,7 @@ export class TestRun {
       clearInterval(watching);
       stopping.abort('ended');
       await exited.catch(() => undefined);
+      await border.close();
     }
     run.signal.throwIfAborted();
     this.throwIfStopped();
@@ -164,7 +169,8 @@ export class TestRun {
   get #idleMs(): number {
     const { idleTimeout } = this.#server.instruments.application.hosting.tests!;
     if (idleTimeout !== undefined) return idleTimeout;
-    if (this.#mayBeRetrying) return IDLE_AFTER_REFUSAL_MS;
+    const { count, lastAtMs } = this.#retries;
+    if (count >= RETRIES.least && performance.now() - lastAtMs < RETRIES.lastWithinMs) return RETRIES.idleMs;
     return IDLE_MS[this.#hasEndedTest ? 'later' : 'atStart'];
   }
 
@@ -187,7 +193,7 @@ export class TestRun {
     resume();
   }
 
-  #handlers(): Handlers {
+  #handlers(border: Border): Handlers {
     const server = this.#server;
     const stores = this.#stores;
     const follower = this.#follower;
@@ -212,8 +218,14 @@ export class TestRun {
       container: stores.renew,
       statements: stores.execute,
       migrated: async (message, pid) => void (await follower.on?.migrated?.(message, pid)),
-      dial: (message, pid) => follower.dial(message, pid),
-      write: (message, pid) => follower.write(message, pid),
+      dial: async (message, pid) => {
+        const reply = await follower.dial(message, pid);
+        if (reply.isAllowed) await border.onDial(message);
+        else this.#retries = { count: this.#retries.count + 1, lastAtMs: performance.now() };
+        return reply;
+      },
+      program: (message, pid) => follower.program?.(message, pid),
+      write: (message, pid) => follower.write?.(message, pid),
       mark: ({ store }) =>
         this.#checkpoints!.mark(store, this.#running !== undefined && this.#running.test !== this.#lastPaused),
       restore: (message) => this.#checkpoints!.restore(message),
@@ -225,7 +237,7 @@ export class TestRun {
       },
       pause: async (message, pid) => {
         if (this.#pause !== undefined) throw new Error(IN_PARALLEL);
-        server.enter(message, this.#token);
+        server.enter(await border.enter(message), this.#token);
         await new Promise<void>((resume) => {
           this.#pause = { announced: this.#wanted.get(pid)!, sinceMs: performance.now(), resume };
           this.#wake();
@@ -235,9 +247,7 @@ export class TestRun {
       clock: () => ({ pausedMs: this.#pausedMs + (this.#pause ? performance.now() - this.#pause.sinceMs : 0) }),
       refused: (refusal) => {
         if (refusal.isAfterCases) this.lateRefusal = refusal;
-        this.#mayBeRetrying = refusal.isAfterCases === true && refusal.kind === 'connection';
         server.onRefused(refusal);
-        follower.onRefused?.(refusal);
       },
       replaced: server.onReplaced,
       error: server.onError,

@@ -1,5 +1,6 @@
 import { type DatabaseSwitch, djangoDriverOf, SETTINGS_VARIABLE, type Stop, testedLibraries } from '@qflow/adapters';
 import { type LeftOut, messageOf } from '@qflow/core';
+import { lineFor } from '@qflow/outside';
 import { explain, IN_TRANSACTION, type Obstacle } from '../../model/untested.ts';
 import type { Message } from './control.ts';
 import type { DroppedAdapter } from './dropped-adapter.ts';
@@ -82,7 +83,7 @@ const refusals = {
   ],
   datagram: ['the datagram to', 'Mock that call in its test.'],
   process: ['the child process', `Mock it in its test, or ${SKIP}.`],
-  file: ['the change to the older file', `Let its test use a temporary folder, or ${SKIP}.`],
+  file: ['the change to the file', `Let its test use a temporary folder, or ${SKIP}.`],
   sqlite: ['the write to SQLite in', `Keep that data in a store of the run, or ${SKIP}.`],
 } as const;
 
@@ -132,10 +133,35 @@ export const missedObstacle = (refusal?: Message<'refused'>): Obstacle =>
         fix: refusals[refusal.kind][1],
       };
 
-export const repeatedCallObstacle = (target: string): Obstacle => ({
+export const describeUnguarded = (address: string, client: string, why: string): string =>
+  `${client} in the tests connects to ${address}, and each worker would repeat that: the adapters cannot see it, and there is no sandbox, since ${why}. Mock that call, or consent to many real calls with "allowOutsideCalls: true" (docs/testing/reference/test.md#without-a-sandbox)`;
+
+export const describeNoSandbox = (why: string): string =>
+  `The workers have no sandbox, since ${why}. The adapters guard them instead (docs/testing/reference/test.md#without-a-sandbox).`;
+
+/** @param target `host:port`, or the path of a socket */
+function fixForDial(target: string): string {
+  if (target.startsWith('/')) return 'Mock that call in its test.';
+  const [, host = '', port] = /^(.*):(\d+)$/.exec(target) ?? [undefined, target];
+  const line = lineFor({ host, ...(port && { port: Number(port) }) });
+  return `Mock that call, or add under "outside": ${line} (docs/testing/outside.md).`;
+}
+
+export const refusedDialObstacle = (target: string): Obstacle => ({
   cause: 'refused',
-  why: `its test would have to call ${target} yet again, and the tool repeats the tests' own calls only once`,
-  fix: refusals.connection[1],
+  why: `its test failed in a worker, which may not connect to ${target}`,
+  fix: fixForDial(target),
+});
+
+export const refusedDialPart = (target: string): LeftOut => ({
+  what: `the connection to ${target} in workers`,
+  why: 'only the first run of the tests reaches the outside, so it was refused',
+});
+
+export const failedCommandObstacle = (summary: string): Obstacle => ({
+  cause: 'test-setup',
+  why: `in a worker's sandbox, the command of the tests ran no test and ${summary}`,
+  fix: 'Take the steps that need Docker, a socket or a download out of the command, and run them before.',
 });
 
 export const MIGRATE_FIRST = `The run's stores begin empty, and a table was missing; migrate first, as in -- sh -c 'npm run migrate && npm test'`;

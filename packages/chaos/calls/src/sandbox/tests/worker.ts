@@ -1,4 +1,4 @@
-import type { CaseRun, DataCopy } from '@qflow/core';
+import type { CaseRun, DataCopy, Sandbox, SandboxRequest } from '@qflow/core';
 import type { Application } from '@qflow/systems';
 import type { CaseLog } from '../../harness/case-log.ts';
 import { type Instruments, observing, openStores } from '../../harness/instruments.ts';
@@ -35,6 +35,13 @@ export class Worker {
   /** Ends its command and its present case at once. Nothing that it sees from now on counts. */
   retire(reason: Error): void {
     this.#retiring.abort(reason);
+  }
+
+  /** The services that it starts from now on run there too. */
+  async sandboxFor(request: SandboxRequest): Promise<Sandbox> {
+    const opened = await this.instruments.run.cluster.openSandbox!(request);
+    if ('why' in opened) throw new Error(opened.why);
+    return opened;
   }
 
   /** Each command finds the stores as the first did. @param copy they begin with this data instead */

@@ -80,7 +80,9 @@ export async function runCases(stage: Stage, cases: Cases, deployAnother?: Deplo
   };
   const running = cases.run({
     ...own,
-    ...(deployAnother && { deployAnother: (name, work) => deployAnother(name, (other) => work(on(other, name, own))) }),
+    ...(deployAnother && {
+      deployAnother: (name, work, ofWorker) => deployAnother(name, (other) => work(on(other, name, own)), ofWorker),
+    }),
   });
   stage.injecting = running.catch(() => undefined);
   try {

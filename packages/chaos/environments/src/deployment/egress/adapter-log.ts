@@ -11,6 +11,8 @@ export class AdapterLog {
   readonly attempts = new Attempts();
   /** The processes that have an adapter. */
   readonly pids = new Set<number>();
+  /** Native code has opened a connection to each while it passed, and no adapter can cut that. */
+  readonly nativeAddresses = new Set<string>();
   readonly #path: string;
   #offset = 0;
   #partial = Buffer.alloc(0);
@@ -43,6 +45,7 @@ export class AdapterLog {
     for (const line of bytes.toString('utf8', 0, end).split('\n').flatMap(parsed)) {
       if ('host' in line) this.attempts.add(line);
       else this.pids.add(line.pid);
+      if ('isNative' in line) this.nativeAddresses.add(`${line.host}:${line.port}`);
       if (this.pids.size > MOST_PIDS) this.pids.delete(this.pids.values().next().value!);
     }
   }
@@ -50,10 +53,10 @@ export class AdapterLog {
 
 function parsed(line: string): readonly EgressLine[] {
   try {
-    const { pid, host, port } = JSON.parse(line);
+    const { pid, host, port, isNative } = JSON.parse(line);
     if (typeof host !== 'string' || host === '') return Number.isInteger(pid) ? [{ pid }] : [];
     const isPort = Number.isInteger(port) && port > 0 && port < 65_536;
-    return [{ host: host.toLowerCase(), ...(isPort ? { port } : {}) }];
+    return [{ host: host.toLowerCase(), ...(isPort ? { port } : {}), ...(isNative === true && { isNative }) }];
   } catch {
     return [];
   }

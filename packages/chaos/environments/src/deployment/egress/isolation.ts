@@ -1,22 +1,37 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { Egress, ProcessIdentity } from '@qflow/core';
+import type { Egress, ProcessIdentity, Sandbox, SandboxRequest } from '@qflow/core';
 import { findProgram, SpawnFailed } from '@qflow/host';
 import type { FixedPorts } from '../fixed-ports.ts';
 import type { Network, Program } from '../network.ts';
 import type { Runtime, StartRequest } from '../runtime.ts';
-import { type Namespace, openNamespace } from './namespace.ts';
-import { type NamespaceSupport, tryEgressNamespace } from './try-namespace.ts';
+import type { PrivateFilesRequest } from './holder/private-files.ts';
+import { type Namespace, type NamespaceOptions, openNamespace } from './namespace.ts';
+import { Passage } from './passage.ts';
+import { privateFilesOf, sandboxIn, sharedEgressOf } from './sandbox.ts';
+import { type NamespaceSupport, reasonOf, tryEgressNamespace } from './try-namespace.ts';
 
 type Command = StartRequest['command'];
 
-/** Gives each node that refuses a network namespace, for all its incarnations and jobs. Its `logFile` stands for the node. */
+/** Takes the place of a node's `logFile` as a key. */
+const SANDBOX = 'sandbox';
+
+export const mayRefuse = (egress: Egress | undefined): boolean =>
+  egress !== undefined && (egress.refuses || egress.passFile !== undefined);
+
+/**
+ * Gives each node that may refuse a network namespace, for all its incarnations and jobs. Its `logFile` stands for the node.
+ * Once the deployment has a sandbox, all of them start there instead.
+ */
 export class Isolation {
   readonly #mark: string;
   readonly #fixedPorts: FixedPorts;
   readonly #opening = new Map<string, Promise<Namespace | undefined>>();
   readonly #running = new Map<string, Namespace>();
   readonly #trees = new Map<ProcessIdentity, string>();
+  readonly #passages = new Map<string, Passage>();
+  #egresses: readonly Egress[] = [];
+  #sandbox: Promise<Sandbox | { readonly why: string }> | undefined;
   #network: Network | undefined;
   #isClosed = false;
 
@@ -29,21 +44,47 @@ export class Isolation {
     this.#network = network;
   }
 
-  async support(): Promise<NamespaceSupport> {
-    return this.#network?.serve ? tryEgressNamespace() : { why: 'only --env processes routes outside calls' };
+  /** @param isFirstStartOpen otherwise no unnamed address ever passes */
+  register(egresses: readonly Egress[], isFirstStartOpen: boolean): void {
+    this.#egresses = egresses;
+    for (const { logFile, passFile } of egresses)
+      if (passFile !== undefined) this.#passages.set(logFile, new Passage(passFile, isFirstStartOpen));
+    // The trial takes a while, and a sandbox needs its result only later.
+    if (egresses.length > 0) void this.#support();
+  }
+
+  /** Why the node gets no namespace, or null. */
+  async whyNoNamespace({ refuses }: Egress): Promise<string | null> {
+    const support = await this.#support();
+    if (support.why !== null) return support.why;
+    return refuses || this.#running.has(SANDBOX) ? null : support.whyNoPassage;
+  }
+
+  passageOf(egress: Egress | undefined): Passage | undefined {
+    return egress && this.#passages.get(egress.logFile);
   }
 
   /** Opens it at the first call. Undefined where the command runs in the machine's network. */
   async namespaceOf(egress: Egress | undefined): Promise<Namespace | undefined> {
-    if (!egress?.refuses) return undefined;
-    if (!this.#isClosed && !this.#opening.has(egress.logFile)) this.#opening.set(egress.logFile, this.#open(egress));
+    if (egress === undefined) return undefined;
+    const sandbox = this.#running.get(SANDBOX);
+    if (sandbox !== undefined || !mayRefuse(egress)) return sandbox;
+    if (!this.#isClosed && !this.#opening.has(egress.logFile)) this.#opening.set(egress.logFile, this.#openOwn(egress));
     const namespace = await this.#opening.get(egress.logFile);
     if (this.#isClosed) throw new Error('the run is over');
     return namespace;
   }
 
+  /** @param deployment its folder */
+  openSandbox(request: SandboxRequest, deployment: string): Promise<Sandbox | { readonly why: string }> {
+    this.#sandbox ??= this.#openSandbox(privateFilesOf(request, deployment));
+    return this.#sandbox;
+  }
+
+  /** The first node stands for the sandbox. */
   running({ logFile }: Egress): Namespace | undefined {
-    return this.#running.get(logFile);
+    const isFirst = logFile === this.#egresses[0]?.logFile;
+    return (isFirst && this.#running.get(SANDBOX)) || this.#running.get(logFile);
   }
 
   treesOf({ logFile }: Egress): readonly ProcessIdentity[] {
@@ -70,7 +111,7 @@ export class Isolation {
         const { egress } = request.command;
         const started = await runtime.start(request);
         if (egress === undefined) return started;
-        const namespace = this.running(egress);
+        const namespace = this.#running.get(SANDBOX) ?? this.running(egress);
         const refresh = () => namespace?.refresh().catch(() => undefined);
         this.#trees.set(started.identity, egress.logFile);
         void refresh();
@@ -82,17 +123,44 @@ export class Isolation {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    await Promise.allSettled(this.#opening.values());
+    await Promise.allSettled([...this.#opening.values(), this.#sandbox]);
+    for (const passage of this.#passages.values()) passage.close();
     const namespaces = [...this.#running.values()];
     this.#running.clear();
     await Promise.all(namespaces.map((namespace) => namespace.close()));
   }
 
-  async #open(egress: Egress): Promise<Namespace | undefined> {
-    const support = await this.support();
-    if (support.why !== null) return undefined;
-    const namespace = await openNamespace(egress, { isPrivileged: support.isPrivileged, mark: this.#mark });
-    this.#running.set(egress.logFile, namespace);
+  async #support(): Promise<NamespaceSupport> {
+    return this.#network?.serve ? tryEgressNamespace() : { why: 'only --env processes routes outside calls' };
+  }
+
+  async #openOwn(egress: Egress): Promise<Namespace | undefined> {
+    const support = await this.#support();
+    if (support.why !== null || (await this.whyNoNamespace(egress)) !== null) return undefined;
+    const namespace = await this.#open(egress.logFile, egress, support);
+    await this.passageOf(egress)?.serve(namespace);
+    return namespace;
+  }
+
+  async #openSandbox(files: PrivateFilesRequest): Promise<Sandbox | { readonly why: string }> {
+    const support = await this.#support();
+    if (support.why !== null) return support;
+    if (this.#isClosed) throw new Error('the run is over');
+    try {
+      return sandboxIn(await this.#open(SANDBOX, sharedEgressOf(this.#egresses), { ...support, files }));
+    } catch (thrown) {
+      if (this.#running.has(SANDBOX)) throw thrown;
+      return { why: `the files cannot get an overlay (${reasonOf(thrown)})` };
+    }
+  }
+
+  async #open(
+    key: string,
+    egress: Egress,
+    { isPrivileged, files }: Omit<NamespaceOptions, 'mark'>,
+  ): Promise<Namespace> {
+    const namespace = await openNamespace(egress, { isPrivileged, files, mark: this.#mark });
+    this.#running.set(key, namespace);
     const serving = namespace.exits.map(async (exit) => {
       const listen = () => namespace.listen(exit);
       if (this.#fixedPorts.has(exit.to)) this.#fixedPorts.serve(exit.to, await listen(), namespace.holder.pid);

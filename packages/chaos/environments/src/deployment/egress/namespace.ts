@@ -1,4 +1,4 @@
-import { createServer, type Server } from 'node:net';
+import { createServer, type Server, type Socket } from 'node:net';
 import { resolve } from 'node:path';
 import type { ProcessIdentity } from '@qflow/core';
 import { type Channel, channelTo, entryFile, findProgram, sparingOptions, spawnProcess } from '@qflow/host';
@@ -7,27 +7,34 @@ import { systemPath } from '../linux/system-path.ts';
 import type { Program } from '../network.ts';
 import type { Exit } from './addresses.ts';
 import type { HolderMethods } from './holder/main.ts';
+import type { PrivateFilesRequest } from './holder/private-files.ts';
 
 type Holder = Channel<HolderMethods>;
 
 /** A network with only loopback. A port that a program opens in it appears on the tool's loopback too. */
-export interface Namespace extends Pick<Holder, 'close'>, Pick<HolderMethods, 'refresh' | 'unnamed'> {
+export interface Namespace
+  extends Pick<Holder, 'close'>,
+    Pick<HolderMethods, 'refresh' | 'unnamed' | 'intercept' | 'destinationOf' | 'hasListened'> {
   readonly holder: ProcessIdentity;
   readonly exits: readonly Exit[];
   /** False without nft: only lookups are reported. */
   readonly countsRefusals: boolean;
   /** A listener inside, for a process outside to serve. */
-  listen(exit: Exit): Promise<Server>;
+  listen(address: Address): Promise<Server>;
+  /** Leads a connection that this process has accepted, and has not read from, to an address inside. */
+  admit(address: Address, socket: Socket): void;
   /** Runs a program inside as root, with the same pid. @throws Error once the holder has ended */
   enter(program: Program): Program;
   /** Gives a program that has entered its user and its directory back. */
   asUser(program: Program, directory?: string): Program;
 }
 
-interface NamespaceOptions {
+export interface NamespaceOptions {
   /** A user namespace has a single user, so root goes without one: its programs may switch to another user. */
   readonly isPrivileged: boolean;
   readonly mark?: string;
+  /** Makes it a sandbox. */
+  readonly files?: PrivateFilesRequest | undefined;
 }
 
 /** Its `cause` is the reason alone. */
@@ -41,7 +48,7 @@ const behind = (tool: string, options: readonly string[], { executable, argument
 
 export async function openNamespace(
   egress: Parameters<HolderMethods['open']>[0],
-  { isPrivileged, ...marked }: NamespaceOptions,
+  { isPrivileged, files, ...marked }: NamespaceOptions,
 ): Promise<Namespace> {
   const spaces = (...ofUser: string[]) => ['--net', '--mount', ...(isPrivileged ? [] : ['--user', ...ofUser])];
   const { child, identity } = await spawnProcess({
@@ -60,7 +67,7 @@ export async function openNamespace(
     endReason = reason;
   });
   events.on('listening', (address: Address) => openEntrance(address, call));
-  const opened = await call('open', egress).catch((error) => close().then(() => Promise.reject(error)));
+  const opened = await call('open', egress, files ?? null).catch((error) => close().then(() => Promise.reject(error)));
   const ownUser = isPrivileged ? [] : [`--map-user=${process.getuid?.()}`, `--map-group=${process.getgid?.()}`];
 
   return {
@@ -69,7 +76,11 @@ export async function openNamespace(
     close,
     refresh: () => call('refresh'),
     unnamed: () => call('unnamed'),
-    listen: (exit) => call('listen', exit),
+    listen: (address) => call('listen', address),
+    admit: (address, socket) => admit(address, socket, call),
+    intercept: (port) => call('intercept', port),
+    destinationOf: (sourcePort) => call('destinationOf', sourcePort),
+    hasListened: (port) => call('hasListened', port),
     enter(program) {
       // Its pid may belong to a process in the machine's network by now.
       if (endReason !== undefined) throw failure(endReason);
@@ -79,12 +90,14 @@ export async function openNamespace(
   };
 }
 
+function admit(address: Address, socket: Socket, call: Holder['call']): void {
+  call('admit', address, socket).catch(() => socket.destroy());
+}
+
 /** Where the port is taken, the holder asks again after its next scan. */
 function openEntrance(address: Address, call: Holder['call']): void {
   // Both processes accept until the holder has confirmed.
-  const server = createServer({ pauseOnConnect: true }, (socket) => {
-    call('admit', address, socket).catch(() => socket.destroy());
-  });
+  const server = createServer({ pauseOnConnect: true }, (socket) => admit(address, socket, call));
   const close = (): void => void server.close();
   server.on('error', () => undefined).listen(address, () => call('serve', address, server).then(close, close));
 }

@@ -5,7 +5,13 @@ import { openNamespace } from './namespace.ts';
 /** `why` is a clause. */
 export type NamespaceSupport =
   | { readonly why: string }
-  | { readonly why: null; readonly isPrivileged: boolean; readonly countsRefusals: boolean };
+  | {
+      readonly why: null;
+      readonly isPrivileged: boolean;
+      readonly countsRefusals: boolean;
+      /** Why a namespace cannot let calls pass for a while, or null. */
+      readonly whyNoPassage: string | null;
+    };
 
 const packages = { unshare: 'util-linux', nsenter: 'util-linux', mount: 'mount', ip: 'iproute2' };
 
@@ -29,13 +35,19 @@ async function examine(): Promise<NamespaceSupport> {
 
 async function attempt(isPrivileged: boolean): Promise<NamespaceSupport> {
   try {
-    const { enter, asUser, close, countsRefusals } = await openNamespace({ ports: [], routes: [] }, { isPrivileged });
+    const empty = { ports: [], ownPorts: [], routes: [] };
+    const { enter, asUser, intercept, close, countsRefusals } = await openNamespace(empty, { isPrivileged });
+    const whyNoPassage = await intercept(1).then(() => null, reasonOf);
     const program = enter(asUser({ executable: process.execPath, arguments: ['--version'] }, '/'));
     await runProgram([program.executable, ...program.arguments]).finally(close);
-    return { why: null, isPrivileged, countsRefusals };
+    return { why: null, isPrivileged, countsRefusals, whyNoPassage };
   } catch (error) {
-    const { cause, message } = error as Error;
-    const [reason = ''] = String((error instanceof ProgramFailed ? error.errors : cause) || message).split('\n');
-    return { why: `this user cannot set up a network namespace (${reason.slice(0, 160)})` };
+    return { why: `this user cannot set up a network namespace (${reasonOf(error)})` };
   }
+}
+
+export function reasonOf(error: unknown): string {
+  const { cause, message } = error as Error;
+  const [reason = ''] = String((error instanceof ProgramFailed ? error.errors : cause) || message).split('\n');
+  return reason.slice(0, 160);
 }

@@ -55,9 +55,9 @@ function networkNow(pid: number | undefined): string | null {
 }
 
 /** Runs a program to its end. Resolves with what it wrote. @throws Error with what it complained of */
-export async function run(program: readonly string[], input = ''): Promise<string> {
+export async function run(program: readonly string[], input = '', directory = '.'): Promise<string> {
   try {
-    return (await runProgram(program, { input, variables: environment })).output;
+    return (await runProgram(program, { input, directory, variables: environment })).output;
   } catch (error) {
     const { message, errors } = error as ProgramFailed;
     const name = program.slice(program.indexOf('--') + 1).slice(0, 3);

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { identityOf, stateOf, tagWrapper } from '@qflow/host';
 import { afterAll, describe, expect, test } from 'vitest';
 import { needs } from '../../../../../../tests/support/needs.ts';
+import { Logs } from '../logs.ts';
 import { processRuntime } from './process-runtime.ts';
 
 const place = mkdtempSync(join(tmpdir(), 'runtime-'));
@@ -22,7 +23,7 @@ async function started(script: string) {
   const instance = await runtime.start({
     node: { name: 'n1', index: 0 },
     command: { executable: 'sh', arguments: ['-c', script], environment: {} },
-    logPath: join(place, 'n1'),
+    output: new Logs(place).open('n1'),
     onOutput: (text) => {
       output += text;
     },

@@ -1,4 +1,3 @@
-import { closeSync, createWriteStream, openSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ProcessIdentity, Undo } from '@qflow/core';
 import {
@@ -85,30 +84,20 @@ function straysOf(tree: ProcessIdentity): () => readonly Undo[] {
   };
 }
 
-async function spawnNode({ command, logPath }: StartRequest, mark: string, tag: string): Promise<SpawnedProcess> {
-  const errors = openSync(`${logPath}.err`, 'a', 0o600);
-  try {
-    // The pipe on its input closes with the framework: a node may take that as the sign to end.
-    const spawned = await spawnProcess({ ...command, mark, tag, stdio: ['pipe', 'pipe', errors] });
-    spawned.child.stdin?.on('error', () => undefined);
-    return spawned;
-  } finally {
-    closeSync(errors);
-  }
+async function spawnNode({ command, output }: StartRequest, mark: string, tag: string): Promise<SpawnedProcess> {
+  // The pipe on its input closes with the framework: a node may take that as the sign to end.
+  const spawned = await spawnProcess({ ...command, mark, tag, stdio: ['pipe', 'pipe', output.err.descriptor] });
+  spawned.child.stdin?.on('error', () => undefined);
+  return spawned;
 }
 
-/** Resolves once the log is closed. */
-function logOutput({ child }: SpawnedProcess, { logPath, onOutput }: StartRequest): Promise<void> {
-  const log = createWriteStream(`${logPath}.out`, { flags: 'a', mode: 0o600 });
-  // A full disk costs the log, not the run.
-  log.on('error', () => undefined);
-  child.stdout?.setEncoding('utf8');
-  child.stdout?.on('data', (text: string) => {
-    log.write(text);
+/** Resolves once its standard output is closed. */
+function logOutput({ child }: SpawnedProcess, { output, onOutput }: StartRequest): Promise<void> {
+  child.stdout!.setEncoding('utf8').on('data', (text: string) => {
+    output.out.append(text);
     onOutput(text);
   });
-  child.stdout?.once('close', () => log.end());
-  return new Promise((resolve) => log.once('close', resolve));
+  return new Promise((resolve) => child.stdout!.once('close', resolve));
 }
 
 async function exitOfTree(instance: Instance, first: SpawnedProcess, isJob = false): Promise<ProcessExit> {

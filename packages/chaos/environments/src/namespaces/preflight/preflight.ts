@@ -25,12 +25,13 @@ export async function examineHost(state = stateDirectory()): Promise<readonly Fi
 
 async function outsideCalls(): Promise<Finding> {
   const support = await tryEgressNamespace();
-  const what = 'a network namespace for "outside", which refuses unnamed calls in all languages';
+  const what = 'a network namespace for workers and servers, which refuses unnamed calls in all languages';
   if (support.why !== null) {
     const remedy = 'adapters guard only Node.js and Python, and other programs need "allowOutsideCalls: true"';
     return { what, neededFor: [], why: support.why, remedy };
   }
-  const limit = support.countsRefusals ? '' : ' (without nft it reports only names, and no addresses or ports)';
+  const limit =
+    support.whyNoPassage === null ? '' : ` (servers get it only with "outside", since ${support.whyNoPassage})`;
   return { what: what + limit, neededFor: [], why: null };
 }
 

@@ -9,6 +9,7 @@ import {
   type ProgramExit,
 } from '@qflow/core';
 import { findProgram } from '../../processes/find-program.ts';
+import type { MaskLog } from '../../processes/log-file.ts';
 import { tagFor } from '../../processes/tags.ts';
 import { noteIn } from '../journal-lines.ts';
 import { stateDirectory } from '../state-directory.ts';
@@ -27,8 +28,10 @@ interface Registration {
   isRemoving: boolean;
 }
 
+type HostOptions = Omit<GuardOptions, 'state'> & Partial<GuardOptions> & { readonly maskLog?: MaskLog | undefined };
+
 /** Runs the commands of one experiment on this machine. Starts and writes nothing before the first of them. */
-export function hostCommands(options: Omit<GuardOptions, 'state'> & Partial<GuardOptions>): HostCommands {
+export function hostCommands({ maskLog, ...options }: HostOptions): HostCommands {
   const registrations = new Map<CommandUndo, Registration>();
   let opening: Promise<Guard> | undefined;
   let guard: Guard | undefined;
@@ -77,7 +80,11 @@ export function hostCommands(options: Omit<GuardOptions, 'state'> & Partial<Guar
     },
 
     query: async (program, timeoutMs, options) =>
-      exitWithin(await startProgram(program, { mark: (await guarded()).mark }, options), timeoutMs, options?.signal),
+      exitWithin(
+        await startProgram(program, { mark: (await guarded()).mark }, { ...options, maskLog }),
+        timeoutMs,
+        options?.signal,
+      ),
 
     async start(program, undo) {
       const [, registration] = [...registrations].findLast(([known]) => isDeepStrictEqual(known, undo)) ?? [];

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Command, ProcessIdentity, ProgramExit } from '@qflow/core';
 import { endOfOutput } from '../../processes/last-words.ts';
+import { LogFile, type MaskLog } from '../../processes/log-file.ts';
 import { signal } from '../../processes/signals.ts';
 import { type ProcessExit, type SpawnRequest, spawnProcess } from '../../processes/spawned-process.ts';
 import { credentialsIn } from '../../secrets/credentials.ts';
@@ -16,16 +17,23 @@ export interface RunningProgram {
   readonly exited: Promise<ProgramExit>;
 }
 
+interface OutputOptions {
+  readonly withStdout?: boolean;
+  readonly logFile?: string;
+  readonly maskLog?: MaskLog | undefined;
+}
+
 const TAIL_BYTES = 8_192;
 
 /** @param labels by which the program's processes are found and ended */
 export async function startProgram(
   program: Command,
   labels: Pick<SpawnRequest, 'mark' | 'tag'> = {},
-  { withStdout, logFile }: { readonly withStdout?: boolean; readonly logFile?: string } = {},
+  { withStdout, logFile, maskLog }: OutputOptions = {},
 ): Promise<RunningProgram> {
   const { executable, arguments: words = [], environment = {}, directory } = program;
-  const stderr = logFile === undefined ? anonymousFile() : openSync(logFile, 'a+', 0o600);
+  const log = logFile === undefined ? undefined : new LogFile(logFile, maskLog);
+  const stderr = log?.descriptor ?? anonymousFile();
   try {
     const { identity, exited } = await spawnProcess({
       executable,
@@ -37,10 +45,10 @@ export async function startProgram(
     });
     return {
       identity: { ...identity, reach: 'group' },
-      exited: exited.then((exit) => exitOf(exit, endOfOutput(masked(closeAndTail(stderr), program)))),
+      exited: exited.then((exit) => exitOf(exit, endOfOutput(masked(closeAndTail(stderr, log), program)))),
     };
   } catch (error) {
-    closeAndTail(stderr);
+    closeAndTail(stderr, log);
     const summary = `could not start ${executable} (${(error as NodeJS.ErrnoException).code})`;
     return { identity: null, exited: Promise.resolve({ code: null, summary }) };
   }
@@ -89,10 +97,11 @@ function anonymousFile(): number | null {
   }
 }
 
-function closeAndTail(file: number | null): string {
+function closeAndTail(file: number | null, log: LogFile | undefined): string {
   if (file === null) return '';
   const tail = Buffer.alloc(TAIL_BYTES);
   const length = readSync(file, tail, 0, TAIL_BYTES, Math.max(0, fstatSync(file).size - TAIL_BYTES));
-  closeSync(file);
+  if (log === undefined) closeSync(file);
+  else log.close();
   return tail.toString('utf8', 0, length);
 }

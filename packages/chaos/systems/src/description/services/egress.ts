@@ -9,8 +9,10 @@ import type { WrittenService } from './schema.ts';
 import { calleeOf } from './topology.ts';
 
 interface Given extends Required<Pick<PrepareRequest, 'linkAddress'>> {
-  /** Absent: the description has no `outside`, so nothing is refused. */
+  /** Absent: the description has no `outside`. */
   readonly rules: readonly Rule[] | undefined;
+  /** Without rules, unnamed addresses then pass only during a start and a recording. */
+  readonly refusesOutside: boolean;
   readonly services: readonly Service[];
   readonly nodes: readonly { readonly place: NodePlace; readonly service: WrittenService }[];
   readonly trafficPort: number | undefined;
@@ -72,7 +74,9 @@ async function egressOf(own: NodePlace, given: Given, folder: string, outside: O
       ...[trafficPort, ...services.map(({ fixedPort }) => fixedPort)].flatMap((port) => port ?? []),
     ],
     routes: [...(await Promise.all(ofRules)).flat(), ...ofUrls],
+    ownPorts: own.ports,
     refuses: rules !== undefined,
+    passFile: rules === undefined && given.refusesOutside ? join(folder, `${own.name}.pass`) : undefined,
     logFile: join(folder, `${own.name}.jsonl`),
     trustFile: outside?.trust.bundle,
   };

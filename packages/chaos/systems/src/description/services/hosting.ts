@@ -4,6 +4,7 @@ import { lineOf } from '../../command/command.ts';
 import { offersOf, unusedIn } from '../../command/deployed.ts';
 import type { Hosting } from '../../http/hosting.ts';
 import { calledAt } from '../../http/leader.ts';
+import { refusesOutsideCalls } from '../../http/outside.ts';
 import { tellsPeers } from '../../http/placeholders.ts';
 import { holesOf } from '../../http/request-template.ts';
 import { presets } from '../../presets/catalogue.ts';
@@ -65,11 +66,17 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
       tests: {
         ...tests,
         filled: (text, cluster) => deploymentOf(cluster)!.fill(text),
-        egressOf: (cluster) => deploymentOf(cluster)!.egress.byNode[0],
+        // Without `outside`, the adapters of tests ask the tool about each address.
+        egressOf: (cluster) => description.outside && deploymentOf(cluster)!.egress.byNode[0],
+        portsOf(cluster) {
+          const { ports = [], routes = [] } = deploymentOf(cluster)!.egress.byNode[0] ?? {};
+          return [...ports, ...routes.map(({ to }) => to)];
+        },
       },
     }),
     runCommand: (name, cluster, signal) => deploymentOf(cluster)!.runCommand(name, signal),
     inboxOf: (service, cluster) => deploymentOf(cluster)?.inboxOf(service),
+    refusesOutside: refusesOutsideCalls(description),
     outsideOf: (cluster) => deploymentOf(cluster)?.egress.outside,
     secrets,
     coverage,

@@ -13,6 +13,7 @@ import { hostClock, inherited } from '@qflow/host';
 import { normalHost } from '@qflow/outside';
 import type { CommandEnd, Hosting } from '../../http/hosting.ts';
 import { HttpObserver } from '../../http/observe.ts';
+import { refusesOutsideCalls } from '../../http/outside.ts';
 import { filledIn, tellsHost } from '../../http/placeholders.ts';
 import { presets } from '../../presets/catalogue.ts';
 import { probe } from '../../presets/ping.ts';
@@ -114,11 +115,12 @@ export async function prepareServices(
   const migrated = copy?.migrated;
   await initialize(migrated?.data);
 
-  const { outside: rules, tests } = description;
-  // In the environment `namespaces` no route leads out. Tests without `outside` have the guard of their pauses.
-  const hasEgress = normalHost(nodes[0]!.place.host) === 'localhost' && (rules !== undefined || (tapsCalls && !tests));
+  const { outside: rules } = description;
+  const refusesOutside = refusesOutsideCalls(description);
+  // In the environment `namespaces` no route leads out.
+  const hasEgress = normalHost(nodes[0]!.place.host) === 'localhost' && (refusesOutside || tapsCalls);
   const egress: OpenEgress = hasEgress
-    ? await openEgress({ rules, services: services ?? [], nodes, linkAddress, trafficPort, secrets })
+    ? await openEgress({ rules, refusesOutside, services: services ?? [], nodes, linkAddress, trafficPort, secrets })
     : { byNode: [] };
   const { outside } = egress;
   // The tests need the real results of the start, such as a customer that a seed creates.
@@ -152,7 +154,7 @@ export async function prepareServices(
     const isWorker = role === 'worker' && service.ready === undefined;
     const command = commandOf(service, overLinks({ service, place, url }));
     return {
-      ...(rules || (tapsCalls && (calls.length > 0 || deployment.watched))
+      ...(refusesOutside || (tapsCalls && (calls.length > 0 || deployment.watched))
         ? withAdapters(command, deployment, egress, place.index)
         : command),
       stopSignal: service.stopSignal ?? 'SIGTERM',
@@ -166,7 +168,7 @@ export async function prepareServices(
   let output = '';
   const beforeOf = (index: number, fill: Fill): Command => {
     const command = commandOf({ start: before[index]!, env }, fill);
-    return rules || deployment.watched
+    return refusesOutside || deployment.watched
       ? withAdapters(command, deployment, egress, server.place.index, 'before')
       : command;
   };
@@ -177,6 +179,7 @@ export async function prepareServices(
       withinMs: Math.max(beforeWithinMs, startsWithin),
       signal,
       actsAs,
+      startsUntil: 'exit',
       onOutput(text) {
         output = (output + text).slice(-MOST_PRINTED);
       },
@@ -196,7 +199,14 @@ export async function prepareServices(
       if (!isOver) onListening();
     })();
     try {
-      await run({ name: place.name, command, withinMs: SECOND_LIVES_MS, signal, actsAs: first.place.index });
+      await run({
+        name: place.name,
+        command,
+        withinMs: SECOND_LIVES_MS,
+        signal,
+        actsAs: first.place.index,
+        startsUntil: listening,
+      });
     } finally {
       isOver = true;
       await listening;

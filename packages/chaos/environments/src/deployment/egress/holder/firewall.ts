@@ -10,6 +10,12 @@ export interface Firewall {
   /** The exits that need no listener. */
   readonly redirected: readonly Exit[];
   refusals(): Promise<readonly (Address & { readonly attempts: number })[]>;
+  /** Leads all new connections over IPv4 to this port on loopback. Undefined ends that. */
+  intercept(port: number | undefined): Promise<void>;
+  /** Connections to these ports on loopback are never intercepted. */
+  spare(ports: readonly number[]): Promise<void>;
+  /** The address that the intercepted connection from this port has dialled. It is told only once. */
+  destinationOf(sourcePort: number): Promise<Address | undefined>;
 }
 
 const families = [
@@ -20,6 +26,8 @@ const rule = (text: string): string => `add rule inet egress out ${text}`;
 
 const rulesFor = (exits: readonly Address[]): readonly string[] => [
   'add chain inet egress out { type filter hook output priority 0; }',
+  'add set inet egress spared { type inet_service; }',
+  'add set inet egress dialled { type inet_service . ipv4_addr . inet_service; flags dynamic; size 4096; }',
   ...families.flatMap(({ ip, version, loopback }) => [
     `add set inet egress refused${version} { type ipv${version}_addr . inet_service; flags dynamic; size 4096; }`,
     // Only the reset that answers a SYN has the sequence number 0 (RFC 9293).
@@ -58,11 +66,35 @@ export async function openFirewall(exits: readonly Exit[]): Promise<Firewall | u
     await nft.change(rulesFor(exits));
     const redirected = exits.filter(mayCollide);
     if (redirected.length > 0) await nft.change(redirectsFor(redirected));
-    return { redirected, refusals: refusalsOf(nft) };
+    return { redirected, refusals: refusalsOf(nft), ...interceptionOf(nft) };
   } catch {
     if (child.pid !== undefined) child.kill('SIGKILL');
     return undefined;
   }
+}
+
+/** Node.js cannot ask a socket for its original destination, so the rule notes that in a set. */
+function interceptionOf(nft: NftSession): Pick<Firewall, 'intercept' | 'spare' | 'destinationOf'> {
+  const rulesTo = (port: number) => [
+    'add rule inet egress passage ip daddr 127.0.0.0/8 tcp dport @spared accept',
+    `add rule inet egress passage meta l4proto tcp update @dialled { tcp sport . ip daddr . tcp dport } redirect to :${port}`,
+  ];
+  return {
+    intercept: (port) =>
+      nft.change([
+        'add chain inet egress passage { type nat hook output priority -90; }',
+        'flush chain inet egress passage',
+        ...(port === undefined ? [] : rulesTo(port)),
+      ]),
+    spare: (ports) => nft.change(ports.map((port) => `add element inet egress spared { ${port} }`)),
+    async destinationOf(sourcePort) {
+      const listing = await nft.list('set inet egress dialled');
+      const [element, host = '', port] = new RegExp(`\\b${sourcePort} \\. ([\\d.]+) \\. (\\d+)`).exec(listing) ?? [];
+      if (element === undefined) return undefined;
+      await nft.change([`delete element inet egress dialled { ${element} }`]);
+      return { host, port: Number(port) };
+    },
+  };
 }
 
 /** A listing takes milliseconds, so it is repeated only after the kernel has counted a failure. */

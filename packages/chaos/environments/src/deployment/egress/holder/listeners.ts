@@ -17,17 +17,22 @@ const reachedAt = (host: string): readonly string[] =>
 export class Listeners {
   /** Also those that are closed by now. */
   readonly ports = new Set<number>();
-  readonly #exits: ReadonlySet<string>;
-  readonly #onScan: (addresses: ReadonlyMap<string, Address>) => void;
+  readonly #exits: Set<string>;
+  readonly #onScan: (addresses: ReadonlyMap<string, Address>) => Promise<void>;
   #known: ReadonlyMap<string, Address> = new Map();
   #last = { counts: '', atMs: 0 };
   #pauseMs = POLL_MS;
   #timer: NodeJS.Timeout | undefined;
   #scanning = Promise.resolve();
 
-  constructor(exits: readonly Address[], onScan: (addresses: ReadonlyMap<string, Address>) => void) {
+  constructor(exits: readonly Address[], onScan: (addresses: ReadonlyMap<string, Address>) => Promise<void>) {
     this.#exits = new Set(exits.map(keyOf));
     this.#onScan = onScan;
+  }
+
+  /** For an exit that opens later than the namespace. */
+  ignore(exit: Address): void {
+    this.#exits.add(keyOf(exit));
   }
 
   /** Scans now, and polls quickly for a while. */
@@ -51,7 +56,7 @@ export class Listeners {
       const isAnyMissing = [...this.#known.keys()].some((key) => !found.has(key));
       this.#known = isAnyMissing ? new Map([...found, ...(await this.#read())]) : found;
       for (const { port } of this.#known.values()) this.ports.add(port);
-      this.#onScan(this.#known);
+      await this.#onScan(this.#known);
       this.#pauseMs = isAnyMissing ? POLL_MS : Math.min(this.#pauseMs * 1.2, LONGEST_PAUSE_MS);
       this.#timer = setTimeout(() => this.#poll(), this.#pauseMs);
     });

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { createServer, type Server, type Socket } from 'node:net';
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import type { Egress } from '@qflow/core';
 import { serve } from '@qflow/host/child';
 import { forward, leadTo } from '../../gateway.ts';
@@ -10,9 +10,11 @@ import { type Firewall, openFirewall } from './firewall.ts';
 import { Listeners } from './listeners.ts';
 import { raiseLoopback } from './loopback.ts';
 import { Names } from './names.ts';
+import { PrivateFiles, type PrivateFilesRequest } from './private-files.ts';
 import { coverSystemFiles } from './system-files.ts';
 
-// Holds the network and mount namespaces of one node. Connections pass their border only over listeners that were made on the other side.
+// Holds the network and mount namespaces of one node, or of one sandbox.
+// Connections pass their border only over listeners that were made on the other side.
 
 let exits: readonly Exit[];
 let names: Names;
@@ -22,8 +24,19 @@ let listening: ReadonlyMap<string, Address> = new Map();
 /** The listeners on the tool's loopback, by the address that they have on both sides. */
 const entrances = new Map<string, Server>();
 const refusedPorts = new Set<number>();
+const sparedPorts = new Set<number>();
+/** The ports that get an entrance. Undefined: all. */
+let shownPorts: readonly number[] | undefined;
 
-function mirror(addresses: ReadonlyMap<string, Address>): void {
+async function spare(ports: readonly number[]): Promise<void> {
+  const fresh = [...new Set(ports)].filter((port) => !sparedPorts.has(port));
+  for (const port of fresh) sparedPorts.add(port);
+  if (fresh.length > 0) await firewall?.spare(fresh);
+}
+
+async function mirror(found: ReadonlyMap<string, Address>): Promise<void> {
+  const addresses = new Map([...found].filter(([, { port }]) => shownPorts?.includes(port) !== false));
+  await spare([...addresses.values()].map(({ port }) => port));
   listening = addresses;
   for (const [key, server] of entrances) {
     if (addresses.has(key)) continue;
@@ -44,13 +57,25 @@ async function refusedAddresses(): Promise<readonly Attempted[]> {
   for (const { port } of fresh) refusedPorts.add(port);
   return refused
     .filter(({ host, port }) => !(isLoopback(host) && listeners.ports.has(port)))
-    .map((one) => ({ ...one, host: isLoopback(one.host) ? 'localhost' : (names.nameOf(one.host) ?? one.host) }));
+    .map((one) => ({ ...one, host: nameOf(one.host) }));
+}
+
+const nameOf = (address: string): string => (isLoopback(address) ? 'localhost' : (names.nameOf(address) ?? address));
+
+async function coverFiles(egress: Pick<Egress, 'routes' | 'trustFile'>, request?: PrivateFilesRequest): Promise<void> {
+  const files = request && new PrivateFiles(request);
+  await files?.build();
+  await coverSystemFiles(egress, files?.root);
+  await files?.cover();
 }
 
 const methods = {
-  async open(egress: Pick<Egress, 'ports' | 'routes' | 'trustFile'>) {
+  /** @param files makes it a sandbox, whose listeners stay hidden, except those at `ownPorts` */
+  async open(egress: Pick<Egress, 'ports' | 'ownPorts' | 'routes' | 'trustFile'>, files?: PrivateFilesRequest | null) {
     const wanted = exitsOf(egress);
-    [firewall] = await Promise.all([openFirewall(wanted), coverSystemFiles(egress)]);
+    [firewall] = await Promise.all([openFirewall(wanted), coverFiles(egress, files ?? undefined)]);
+    shownPorts = files ? egress.ownPorts : undefined;
+    await spare([...egress.ownPorts, ...wanted.map(({ port }) => port)]);
     const countsRefusals = firewall !== undefined;
     exits = await raiseLoopback(wanted, countsRefusals);
     listeners = new Listeners(exits, mirror);
@@ -62,7 +87,25 @@ const methods = {
   async listen({ host, port }: Address): Promise<Server> {
     const server = createServer((early) => early.resetAndDestroy());
     await once(server.listen({ host, port }), 'listening');
+    listeners.ignore({ host, port: (server.address() as AddressInfo).port });
     return server;
+  },
+  async intercept(port: number | null): Promise<void> {
+    if (firewall === undefined)
+      throw new Error('letting the calls of a start pass needs the program "nft" (apt-get install nftables)');
+    await firewall.intercept(port ?? undefined);
+  },
+  /** Of an intercepted connection. `isInside`: a program of this namespace has only just begun to listen there. */
+  async destinationOf(sourcePort: number): Promise<(Address & { readonly isInside: boolean }) | undefined> {
+    const dialled = await firewall!.destinationOf(sourcePort);
+    if (dialled === undefined) return undefined;
+    if (isLoopback(dialled.host)) await listeners.refresh();
+    const isInside = isLoopback(dialled.host) && listeners.ports.has(dialled.port);
+    return { host: isInside ? dialled.host : nameOf(dialled.host), port: dialled.port, isInside };
+  },
+  async hasListened(port: number): Promise<boolean> {
+    await listeners.refresh();
+    return listeners.ports.has(port);
   },
   /** The server listens where the tool is. */
   serve(address: Address, server: Server): void {

@@ -19,8 +19,11 @@ const resolvers = ['/var/run/nscd/socket', '/run/systemd/resolve/io.systemd.Reso
 
 const textOf = (path: string): string => (existsSync(path) ? readFileSync(path, 'utf8') : '');
 
-/** Covers the machine's files about names and certificates, in the mount namespace of this process. */
-export async function coverSystemFiles({ routes, trustFile }: Pick<Egress, 'routes' | 'trustFile'>): Promise<void> {
+/** Covers the machine's files about names and certificates, in the mount namespace of this process. @param root of the programs there */
+export async function coverSystemFiles(
+  { routes, trustFile }: Pick<Egress, 'routes' | 'trustFile'>,
+  root = '/',
+): Promise<void> {
   const trusted = trustFile === undefined ? undefined : readFileSync(trustFile, 'utf8');
   const texts: readonly (readonly [path: string, text: string])[] = [
     ['/etc/resolv.conf', `nameserver ${NAME_SERVER}\nsearch ${SEARCH_DOMAIN}\n`],
@@ -29,18 +32,22 @@ export async function coverSystemFiles({ routes, trustFile }: Pick<Egress, 'rout
     ...resolvers.map((path) => [path, ''] as const),
     ...(trusted === undefined ? [] : bundles.map((path) => [path, trusted] as const)),
   ];
-  const byFile = new Map(texts.filter(([path]) => existsSync(path)).map(([path, text]) => [realpathSync(path), text]));
+  const byFile = new Map(
+    texts.filter(([path]) => existsSync(path)).map(([path, text]) => [join(root, realpathSync(path)), text]),
+  );
   const folder = mkdtempSync(join(tmpdir(), 'qflow-chaos-mounts-'));
   const remove = (): void => rmSync(folder, { recursive: true, force: true });
   process.once('exit', remove);
   await Promise.all(
-    [...byFile].map(([path, text], number) => {
-      const file = join(folder, `${number}`);
-      writeFileSync(file, text);
-      // A program of root may switch to another user.
-      chmodSync(file, 0o644);
-      return run(['mount', '-n', '--bind', file, path]);
-    }),
+    [...byFile]
+      .filter(([path]) => existsSync(path))
+      .map(([path, text], number) => {
+        const file = join(folder, `${number}`);
+        writeFileSync(file, text);
+        // A program of root may switch to another user.
+        chmodSync(file, 0o644);
+        return run(['mount', '-n', '--bind', file, path]);
+      }),
   );
   // A mount keeps its file without a name.
   remove();

@@ -1,0 +1,42 @@
+import type { OpenPort, Sandbox } from '@qflow/core';
+import { portOf } from '../../observe/outreach.ts';
+import type { Message } from './control.ts';
+
+/** The ports that cross the border of a sandbox during one command. Without a sandbox, each port stays as it is. */
+export class Border {
+  readonly #sandbox: Sandbox | undefined;
+  readonly #exits = new Map<number, Promise<OpenPort | undefined>>();
+  #entrances: readonly OpenPort[] = [];
+
+  constructor(sandbox: Sandbox | undefined) {
+    this.#sandbox = sandbox;
+  }
+
+  /** Lets the command dial this port of the machine. */
+  async openExit(port: number): Promise<void> {
+    // The deployment may have such an exit already, as for a store that takes the place of a container.
+    if (!this.#exits.has(port) && this.#sandbox)
+      this.#exits.set(
+        port,
+        this.#sandbox.openExit(port).catch(() => undefined),
+      );
+    await this.#exits.get(port);
+  }
+
+  async onDial({ target, isOfContainers }: Message<'dial'>): Promise<void> {
+    if (isOfContainers && target.startsWith('localhost:')) await this.openExit(portOf(target));
+  }
+
+  /** The same pause, with the ports at which this process reaches it. Those of the last one close. */
+  async enter(pause: Message<'pause'>): Promise<Message<'pause'>> {
+    const sandbox = this.#sandbox;
+    if (sandbox === undefined) return pause;
+    for (const entrance of this.#entrances) entrance.close();
+    this.#entrances = await Promise.all([pause.port, pause.resetPort].map((port) => sandbox.openEntrance(port)));
+    return { ...pause, port: this.#entrances[0]!.port, resetPort: this.#entrances[1]!.port };
+  }
+
+  async close(): Promise<void> {
+    for (const port of [...this.#entrances, ...(await Promise.all(this.#exits.values()))]) port?.close();
+  }
+}

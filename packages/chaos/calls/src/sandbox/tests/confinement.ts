@@ -1,0 +1,99 @@
+/**
+ * Keeps the workers from all that belongs to the developer. Only the first, plain run of the tests reaches the machine as it is.
+ *
+ * Where the kernel allows it, each worker gets a sandbox: a network of its own, and a private copy of the files. Otherwise the adapters
+ * are the guard. They cannot see native code or a program such as curl, so Landlock then closes the ports that such code might dial.
+ * With neither, the cases stop if the plain run has shown a connection that no adapter sees.
+ */
+import { once } from 'node:events';
+import { statSync } from 'node:fs';
+import { connect } from 'node:net';
+import { denyingPorts } from '@qflow/adapters';
+import type { SandboxRequest } from '@qflow/core';
+import { socketTable } from '@qflow/host';
+import { runProgram } from '@qflow/host/programs';
+import type { Instruments } from '../../harness/instruments.ts';
+import { type Outreach, portOf } from '../../observe/outreach.ts';
+import { describeUnguarded } from './wording.ts';
+
+/** Ports below 1024 are closed too. These are those of PostgreSQL, MySQL, Redis, MongoDB, AMQP, Kafka, Elasticsearch, NATS and mail. */
+const PORTS_OF_SERVERS = [5432, 6432, 3306, 6379, 27017, 5671, 5672, 9092, 9093, 9094, 9200, 4222, 2525];
+const CONSENT = '"allowOutsideCalls" lets them use the network';
+
+export interface Confinement {
+  readonly sandbox?: SandboxRequest;
+  /** Present without a sandbox. A clause. */
+  readonly whyNoSandbox?: string;
+  /** Landlock keeps each command from these ports, unless they are those of its own deployment. */
+  readonly closedPorts?: readonly number[];
+  /** Whether workers may not dial this. @param target `host:port`, or the path of a socket */
+  isForeign(target: string): boolean;
+}
+
+const isPath = (target: string): boolean => target.startsWith('/');
+const isLocal = (target: string): boolean => target.startsWith('localhost:');
+
+/** Called after the plain run, when its own servers have ended. @throws Error where nothing could stop a call that it has made */
+export async function confine(instruments: Instruments, outreach: Outreach): Promise<Confinement> {
+  const { application, run } = instruments;
+  if (!application.hosting.refusesOutside) return { whyNoSandbox: CONSENT, isForeign: () => false };
+  const ofContainers = [...outreach.ofContainers];
+  const takenPorts = await portsOfOthers(instruments, outreach);
+  const sinceMs = Date.now();
+  function isForeign(target: string): boolean {
+    if (ofContainers.includes(target)) return false;
+    if (isPath(target)) return (statSync(target, { throwIfNoEntry: false })?.mtimeMs ?? sinceMs) < sinceMs;
+    return !isLocal(target) || takenPorts.has(portOf(target));
+  }
+
+  const request = { directory: application.hosting.directory, sockets: ofContainers.filter(isPath) };
+  const opened = ofContainers.every((target) => isPath(target) || isLocal(target))
+    ? await run.cluster.openSandbox!(request)
+    : { why: 'Testcontainers uses an engine on another host' };
+  if (!('why' in opened)) return { sandbox: request, isForeign };
+
+  const unseen = [...outreach.unseen].filter(([address]) => isForeign(address));
+  if (await hasLandlock()) {
+    const dialled = [...outreach.dialled, ...unseen.map(([address]) => address)].filter(
+      (one) => !isPath(one) && isForeign(one),
+    );
+    const closed = new Set([...Array(1_024).keys(), ...PORTS_OF_SERVERS, ...takenPorts, ...dialled.map(portOf)]);
+    for (const target of ofContainers) closed.delete(portOf(target));
+    return { whyNoSandbox: opened.why, closedPorts: [...closed], isForeign };
+  }
+  if (unseen[0] !== undefined) throw new Error(describeUnguarded(...unseen[0], opened.why));
+  return { whyNoSandbox: opened.why, isForeign };
+}
+
+/** The ports on loopback at which other programs listen. Without /proc, only those that the tests have dialled are known. */
+async function portsOfOthers(
+  { application, run }: Instruments,
+  { dialled, unseen }: Outreach,
+): Promise<ReadonlySet<number>> {
+  const listed = (await socketTable('tcp')).flatMap(({ local, isListening }) => (isListening ? local.port : []));
+  const own = application.hosting.tests!.portsOf(run.cluster);
+  const tried = [...dialled, ...unseen.keys()]
+    .filter(isLocal)
+    .map(portOf)
+    .filter((port) => !own.includes(port));
+  const ports = new Set(listed);
+  if (listed.length === 0) for (const port of tried) if (await accepts(port)) ports.add(port);
+  for (const port of own) ports.delete(port);
+  return ports;
+}
+
+async function accepts(port: number): Promise<boolean> {
+  const socket = connect({ host: 'localhost', port });
+  const connected = once(socket, 'connect').finally(() => socket.destroy());
+  return connected.then(
+    () => true,
+    () => false,
+  );
+}
+
+const hasLandlock = async (): Promise<boolean> =>
+  process.platform === 'linux' &&
+  runProgram([...denyingPorts([1]), 'true']).then(
+    () => true,
+    () => false,
+  );

@@ -1,0 +1,112 @@
+/**
+ * Decides when a node may dial the addresses that nobody has named.
+ *
+ * All of them pass during its first start, and while the user's tests are recorded. A later start may dial only what the first one has
+ * dialled, so a server that loads its keys from a provider still restarts. At all other times, none passes. An open connection stays
+ * until it sends something at such a time.
+ *
+ * The adapters read the state from a file. A namespace leads each such connection to this process, which dials in its place.
+ */
+import { renameSync, writeFileSync } from 'node:fs';
+import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
+import { pipeline } from 'node:stream';
+import type { PassFile } from '@qflow/adapters';
+import { Attempts, type Dialled } from './attempts.ts';
+import type { Namespace } from './namespace.ts';
+
+export class Passage {
+  /** The connections that a namespace has led here, whether or not they have passed. */
+  readonly attempts = new Attempts();
+  readonly #file: string;
+  readonly #sockets = new Set<Socket>();
+  #isOpen: boolean;
+  #ofFirstStart: readonly Dialled[] = [];
+  #starts = 0;
+  #inside: { readonly namespace: Namespace; readonly server: Server } | undefined;
+
+  constructor(file: string, isOpen: boolean) {
+    this.#file = file;
+    this.#isOpen = isOpen;
+    this.#write();
+  }
+
+  async serve(namespace: Namespace): Promise<void> {
+    const server = createServer({ pauseOnConnect: true, allowHalfOpen: true }, (socket) => {
+      socket.on('error', () => undefined);
+      this.#accept(socket, namespace).catch(() => socket.destroy());
+    });
+    server.listen(await namespace.listen({ host: '127.0.0.1', port: 0 }));
+    this.#inside = { namespace, server };
+    await this.#apply();
+  }
+
+  async endFirstStart(dialled: readonly Dialled[]): Promise<void> {
+    if (this.#isOpen) this.#ofFirstStart = dialled;
+    await this.set(false);
+  }
+
+  async set(isOpen: boolean): Promise<void> {
+    this.#isOpen = isOpen;
+    await this.#apply();
+  }
+
+  /** Resolves with the function that ends this start. */
+  async beginStart(): Promise<() => Promise<void>> {
+    if (this.#ofFirstStart.length === 0) return async () => undefined;
+    let isOver = false;
+    this.#starts += 1;
+    await this.#apply();
+    return async () => {
+      if (isOver) return;
+      isOver = true;
+      this.#starts -= 1;
+      // The deployment may be over.
+      await this.#apply().catch(() => undefined);
+    };
+  }
+
+  close(): void {
+    this.#inside?.server.close();
+    for (const socket of this.#sockets) socket.destroy();
+  }
+
+  get #passing(): PassFile {
+    if (this.#isOpen) return 'all';
+    return this.#starts > 0 ? this.#ofFirstStart.map(({ host, port }) => `${host}:${port}`) : [];
+  }
+
+  #write(): void {
+    writeFileSync(`${this.#file}.part`, JSON.stringify(this.#passing));
+    renameSync(`${this.#file}.part`, this.#file);
+  }
+
+  async #apply(): Promise<void> {
+    this.#write();
+    const { namespace, server } = this.#inside ?? {};
+    await namespace?.intercept(this.#passing.length > 0 ? (server!.address() as AddressInfo).port : null);
+  }
+
+  async #accept(inner: Socket, namespace: Namespace): Promise<void> {
+    const destination = await namespace.destinationOf(inner.remotePort!);
+    if (destination === undefined) return void inner.resetAndDestroy();
+    const { host, port, isInside } = destination;
+    if (isInside) return namespace.admit({ host, port }, inner);
+    const passes = (): boolean => this.#passing === 'all' || this.#passing.includes(`${host}:${port}`);
+    this.attempts.add({ host, port });
+    if (!passes()) return void inner.resetAndDestroy();
+
+    const outer = connect({ host, port, allowHalfOpen: true, noDelay: true });
+    const { attempts } = this;
+    async function* whilePassing(chunks: AsyncIterable<Buffer>) {
+      for await (const chunk of chunks) {
+        if (!passes()) {
+          attempts.add({ host, port });
+          throw new Error('refused');
+        }
+        yield chunk;
+      }
+    }
+    this.#sockets.add(inner.once('close', () => this.#sockets.delete(inner)));
+    pipeline(inner.setNoDelay(true), whilePassing, outer, inner, () => outer.destroy());
+  }
+}
