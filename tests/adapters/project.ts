@@ -20,6 +20,18 @@ export interface Project {
   readonly launcher?: readonly string[];
 }
 
+/** The means that the machine has to confine a worker. */
+export type Means = 'sandbox' | 'landlock' | 'adapters';
+
+/** Each other means fails, since the tool finds `false` in place of its program. */
+export function withOnly(means: Means, project: Project): Project {
+  const folder = mkdtempSync(join(tmpdir(), 'broken-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  for (const name of { sandbox: [], landlock: ['unshare'], adapters: ['unshare', 'python3'] }[means])
+    symlinkSync('/bin/false', join(folder, name));
+  return { ...project, variables: { ...project.variables, PATH: `${folder}:${process.env.PATH}` } };
+}
+
 /** A copy of a project, in which one test runs `qflow-chaos test`. */
 export function copyOf({ folder, command, stores, variables, modules, launcher = [] }: Project) {
   const place = mkdtempSync(join(tmpdir(), 'tests-'));

@@ -174,6 +174,32 @@ describe(
       });
     });
 
+    test('reaches an unnamed address only while calls pass', async () => {
+      const { call, dial, unnamed } = await deployedForTest({ passes: true });
+      expect(await dial('127.0.0.1:8004')).toContain('connection refused');
+
+      await call('pass', true);
+      expect(await dial('127.0.0.1:8004')).toBe('unnamed heard hello');
+      expect(await dial('pay.test:443')).toBe('pay heard hello');
+
+      await call('pass', false);
+      expect(await dial('127.0.0.1:8004')).toContain('connection refused');
+      expect(await unnamed()).toEqual(['localhost 8004']);
+    });
+
+    test('may dial at a restart what its first start has dialled, and nothing else', async () => {
+      const script =
+        'if [ -e heard ]; then curl -s 127.0.0.1:8005 >>heard; fi; curl -s 127.0.0.1:8004 >>heard; exec "$0" 8000';
+      const { call, dial, directory } = await deployedForTest({ passes: true, start: ['sh', '-c', script, dialler] });
+      await call('mock', 'late');
+
+      await call('process', 'kill');
+      await call('process', 'start');
+
+      expect(readFileSync(join(directory, 'heard'), 'utf8')).toBe('unnamed'.repeat(2));
+      expect(await dial('127.0.0.1:8004')).toContain('connection refused');
+    });
+
     test('has both its routes and a FUSE disk', unless(whyNoFuse()), async () => {
       const { call, dial, directory } = await deployedForTest({ fuseDisks: ['app'] });
       const { pid } = await call('process', 'identityOf');

@@ -140,8 +140,28 @@ describe('the provider', options, () => {
     expect((await shop.end()).calls).toEqual(ONE_CHARGE);
   });
 
-  test('gets every replay of an older file, after a warning', async () => {
-    const { status, said, calls } = await runShop({ keys: { outside: undefined }, words: ['races'] });
+  test.each([true, false])(
+    'gets only the recorded call of a file without "outside" (namespaces: %s)',
+    async (hasNamespaces) => {
+      const { status, said, calls } = await runShop({ hasNamespaces, keys: { outside: undefined }, words: ['races'] });
+
+      expect([status, calls], said).toEqual([3, ONE_CHARGE]);
+      expect(said).toMatch(/Warning: server connects to pay.test, .*"pay.test: stub".*"allowOutsideCalls: true"/);
+    },
+  );
+
+  test('gets only the recorded call of a program without an adapter', async () => {
+    const keys = { outside: undefined, start: 'env -u NODE_OPTIONS node shop.mjs' };
+
+    const { said, calls } = await runShop({ keys, words: ['races'] });
+
+    expect(calls, said).toEqual(ONE_CHARGE);
+  });
+
+  test('gets every replay where the file consents', async () => {
+    const keys = { outside: undefined, allowOutsideCalls: true };
+
+    const { status, said, calls } = await runShop({ keys, words: ['races'] });
 
     expect(status, said).toBe(0);
     expect(said).toMatch(/Warning: server connects to pay.test, .*"pay.test: stub"[\s\S]*Passed: /);

@@ -1,8 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { copyOf } from '../project.ts';
 import { runLateWork } from './late-work.ts';
-import { outside } from './outside.ts';
-import { shop } from './shop.ts';
 
 vi.setConfig({ testTimeout: 600_000 });
 
@@ -19,26 +16,25 @@ test.each([
   expect(received).toEqual(['/receipt']);
 });
 
-test('a handler of "exit" writes only the receipt of the test to an old file', async () => {
-  const { said, status, written } = await runLateWork('exit', 'node --test');
+test.each(['sandbox', 'adapters'] as const)(
+  'a handler of "exit" writes only the receipt of the test to an old file (%s)',
+  async (means) => {
+    const { said, status, written } = await runLateWork('exit', 'node --test', {}, means);
 
-  expect([status, written], said).toEqual([0, 'receipt\n']);
-});
+    expect([status, written], said).toEqual([0, 'receipt\n']);
+  },
+);
 
 test.each([
-  ['timer', ['127.0.0.1'], ['/receipt'], ''],
-  [
-    'every-way',
-    ['127.0.0.1', 'old.txt', 'old.log', 'child process sh'],
-    ['/receipt', 'datagram'],
-    'receipt\n'.repeat(3),
-  ],
+  ['timer', [], ['/receipt'], ''],
+  ['every-way', ['old.txt', 'old.log', 'child process sh'], ['/receipt', 'datagram'], 'receipt\n'.repeat(3)],
 ])(
-  'the work of cases stays refused although no test notices, and the result names it: %s',
+  'without a sandbox, the work of cases stays refused although no test notices, and the result names it: %s',
   async (way, names, ...ofTest) => {
-    const { said, status, tests, received, written, leftOut } = await runLateWork(way, 'node --test');
+    const { said, status, tests, received, written, leftOut } = await runLateWork(way, 'node --test', {}, 'adapters');
 
     expect([status, tests?.runs, received.toSorted(), written], said).toEqual([0, 1, ...ofTest]);
+    expect(leftOut).toMatch(/the connection to localhost:\d+ in workers/);
     for (const name of names) expect(leftOut).toMatch(new RegExp(`${name}\\S* after cases`));
   },
 );
@@ -50,27 +46,22 @@ test('a timer that sends metrics during cases leaves no path untested, and its d
   expect(leftOut).toContain('the datagram to 127.0.0.1');
 });
 
-test('a later test may repeat the set-up that came before the first request', async () => {
-  const { said, status, tests, received, written } = await runLateWork('set-up', 'node --test');
+test('in a sandbox, no way of late work reaches the outside', async () => {
+  const { said, status, received, written } = await runLateWork('every-way', 'node --test');
+
+  expect([status, received.toSorted(), written], said).toEqual([0, ['/receipt', 'datagram'], 'receipt\n'.repeat(3)]);
+});
+
+test('without a sandbox, a later test may repeat the command that came before the first request', async () => {
+  const { said, status, tests, written } = await runLateWork('set-up', 'node --test', {}, 'adapters');
 
   expect([status, tests?.runs], said).toEqual([0, 1]);
   // Both tests run in the first stage, and once more in one worker.
-  expect([received, written]).toEqual([Array(4).fill('/set-up'), 'set-up\n'.repeat(4)]);
+  expect(written).toBe('set-up\n'.repeat(4));
 });
 
-test('the next file of Jest has a memory of its own, and may call out', async () => {
-  const { said, status, tests, received } = await runLateWork('none', 'jest late/other.spec.js');
+test('a thread with variables of its own sends only the receipt of the test', async () => {
+  const { said, status, received } = await runLateWork('thread', 'node --test', {}, 'adapters');
 
-  expect([status, tests, received], said).toEqual([0, { passed: 3, failed: [], runs: 1 }, ['/other']]);
-});
-
-test('tests that each call out get their cases in new processes, and their host gets each call twice at most', async () => {
-  const { received, variables } = await outside();
-
-  const { said, status } = await copyOf(await shop('node --test late/each-test.spec.js', { variables })).run('races');
-
-  expect(status, said).toBe(0);
-  expect(received.toSorted()).toEqual(
-    ['first', 'fourth', 'second', 'third'].flatMap((name) => [`/${name}`, `/${name}`]),
-  );
+  expect([status, received], said).toEqual([0, ['/receipt']]);
 });

@@ -10,5 +10,5 @@ test('a queue that a hook flushes sends only the receipt of the test', options, 
 
   expect({ status, tests }, said).toEqual({ status: 0, tests: { passed: 2, failed: [], runs: 1 } });
   expect(received).toEqual(['/receipt']);
-  expect(leftOut).toMatch(/the connection to 127\.0\.0\.1:\d+ after cases/);
+  expect(leftOut).toMatch(/the connection to localhost:\d+ in workers/);
 });

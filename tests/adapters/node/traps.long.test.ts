@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
-import { copyOf } from '../project.ts';
+import { copyOf, withOnly } from '../project.ts';
 import { outside } from './outside.ts';
 import { endpoint, shop } from './shop.ts';
 
@@ -16,10 +16,12 @@ function isRunning(pid: string): boolean {
 }
 
 test.each([20, 24] as const)(
-  'only the request of the test has effects outside the run, on Node.js %i',
+  'without a sandbox, only the request of the test has effects outside the run, on Node.js %i',
   async (node) => {
     const { received, variables } = await outside();
-    const { cwd, run } = copyOf(await shop('node --test traps/guards.spec.js', { node, variables }));
+    const { cwd, run } = copyOf(
+      withOnly('adapters', await shop('node --test traps/guards.spec.js', { node, variables })),
+    );
     for (const name of ['old.txt', 'old.log']) writeFileSync(join(cwd, name), '');
     for (const name of ['drafts/a', 'drafts/b']) mkdirSync(join(cwd, name), { recursive: true });
 
@@ -102,7 +104,7 @@ test.each([
 test.each(['SIGINT', 'SIGKILL'] as const)(
   'after %s in a pause, no process and no file of a case is left',
   async (signal) => {
-    const { cwd, start } = copyOf(await shop('node --test traps/stuck.spec.js'));
+    const { cwd, start } = copyOf(withOnly('adapters', await shop('node --test traps/stuck.spec.js')));
     const { child } = start();
     const file = join(cwd, 'pids');
     await expect.poll(() => readFileSync(file, 'utf8'), { timeout: 300_000 }).toContain(' ');

@@ -1,18 +1,18 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
-import { copyOf } from '../project.ts';
+import { copyOf, type Means, withOnly } from '../project.ts';
 import { decoy } from './decoy.ts';
 import { project } from './environments.ts';
 
 vi.setConfig({ testTimeout: 900_000 });
 
-const guards = async (words: string, variables = {}) =>
-  copyOf(await project('guards', 'newest', `pytest ${words}`, 'postgres', variables));
+const guards = async (words: string, variables = {}, means: Means = 'sandbox') =>
+  copyOf(withOnly(means, await project('guards', 'newest', `pytest ${words}`, 'postgres', variables)));
 
-test('cases touch nothing outside the run, and each refusal is named', async () => {
+test('without a sandbox, cases touch nothing outside the run, and each refusal is named', async () => {
   const { port, seen } = await decoy();
-  const { run } = await guards('test_refused.py', { DECOY_PORT: port });
+  const { run } = await guards('test_refused.py', { DECOY_PORT: port }, 'adapters');
 
   const { said, endpoints, tests, failedInWorkers, leftOut } = await run('races');
 
@@ -30,6 +30,14 @@ test('cases touch nothing outside the run, and each refusal is named', async () 
   ])
     expect.soft(leftOut).toContain(target);
   expect(seen.connections).toBe(0);
+});
+
+test('in a sandbox, cases may change any file, and their test finds it as it was', async () => {
+  const { run } = await guards('test_refused.py -k write', { DECOY_PORT: '1' });
+
+  const { said, endpoints, failedInWorkers } = await run('races');
+
+  expect([Object.values(endpoints), failedInWorkers], said).toEqual([Array(3).fill('passed'), []]);
 });
 
 const native = async (variables = {}) =>
@@ -79,7 +87,7 @@ test.for([
   ['SIGKILL', 'runner'],
   ['SIGKILL', 'snapshot'],
 ] as const)('after %s to the %s, a stuck fork and its file are gone', async ([signal, victim]) => {
-  const { cwd, start } = await guards('test_stuck.py');
+  const { cwd, start } = await guards('test_stuck.py', {}, 'adapters');
   const { child, ended } = start('races');
   const file = join(cwd, 'pids');
   const pids = await vi.waitFor(() => readFileSync(file, 'utf8').split(' ').map(Number), { timeout: 120_000 });

@@ -3,8 +3,7 @@ import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { dirname, join } from 'node:path';
 import { expect, test, vi } from 'vitest';
-import { copyOf } from '../project.ts';
-import { decoy } from './decoy.ts';
+import { copyOf, type Means, withOnly } from '../project.ts';
 import { project } from './environments.ts';
 
 vi.setConfig({ testTimeout: 600_000 });
@@ -12,8 +11,8 @@ vi.setConfig({ testTimeout: 600_000 });
 const [SELL, LIKE] = ['POST /events/{id}/sell', 'POST /events/{id}/like'];
 const verdicts = { [SELL]: 'failed', [LIKE]: 'passed' };
 
-const stages = async (words: string, variables = {}) =>
-  copyOf(await project('stages', 'newest', `pytest ${words}`, 'postgres', variables));
+const stages = async (words: string, variables = {}, means: Means = 'sandbox') =>
+  copyOf(withOnly(means, await project('stages', 'newest', `pytest ${words}`, 'postgres', variables)));
 
 async function freePort(): Promise<string> {
   const server = createServer().listen(0, '127.0.0.1');
@@ -76,8 +75,8 @@ test('a missing table is quoted, with the advice to migrate', async () => {
   expect(status).toBe(3);
 });
 
-test.each(['port', 'file'])('tests with one %s keep their verdicts', async (SHARES) => {
-  const { run } = await stages('test_shared.py', { SHARES, PORT: await freePort() });
+test.each(['port', 'file'])('without a sandbox, tests with one %s keep their verdicts', async (SHARES) => {
+  const { run } = await stages('test_shared.py', { SHARES, PORT: await freePort() }, 'adapters');
 
   const { said, endpoints } = await run('--jobs', '2');
 
@@ -86,26 +85,17 @@ test.each(['port', 'file'])('tests with one %s keep their verdicts', async (SHAR
   if (SHARES === 'file') expect(said).toMatch(/one worker, since two workers would change .*owner\.txt/);
 });
 
-test.each(['build', 'memory'])('two workers go on where the tests share a %s', async (SHARES) => {
-  const { said, endpoints, out } = await (await stages('test_shared.py', { SHARES })).run('--jobs', '2');
+test.each(['port', 'file', 'memory'])('two workers go on where the tests share a %s', async (SHARES) => {
+  const { said, endpoints, out } = await (await stages('test_shared.py', { SHARES, PORT: await freePort() })).run(
+    '--jobs',
+    '2',
+  );
 
   expect(endpoints, said).toEqual(verdicts);
   expect([said.includes('one worker'), existsSync(join(out, 'races+calls/tests/worker-2'))], said).toEqual([
     false,
     true,
   ]);
-});
-
-test('a provider gets at most twice the calls of a plain run', async () => {
-  const { port, seen } = await decoy();
-
-  const { said, endpoints } = await (await stages('test_shared.py', { SHARES: 'provider', PORT: port })).run(
-    '--jobs',
-    '2',
-  );
-
-  expect(endpoints, said).toEqual(verdicts);
-  expect(seen.connections).toBeLessThanOrEqual(2 * 3);
 });
 
 test('--for gives every path its races before any gets its faults', async () => {

@@ -59,7 +59,7 @@ function placeOf(name, directory) {
 }
 
 /** Resolves with the port of the link to `db`. */
-async function deploy({ directory, start, refuses = true, moreRoutes = [], fuseDisks }) {
+async function deploy({ directory, start, passes = false, refuses = !passes, moreRoutes = [], fuseDisks }) {
   await Promise.all(['db', 'pay', 'files', 'unnamed'].map(mock));
   const [logFile, trustFile] = ['egress.jsonl', 'trust.pem'].map((name) => join(directory, name));
   writeFileSync(trustFile, 'the certificates of the run');
@@ -67,7 +67,9 @@ async function deploy({ directory, start, refuses = true, moreRoutes = [], fuseD
   async function prepare({ linkAddress, run }) {
     link = linkAddress(0, 1).port;
     const egress = {
-      ports: [link, FIXED_PORT, ports.late],
+      ports: [link, FIXED_PORT, ...(passes ? [] : [ports.late])],
+      ownPorts: [ports.app],
+      passFile: passes ? join(directory, 'pass') : undefined,
       routes: [...routes, ...moreRoutes],
       refuses,
       logFile,
@@ -105,6 +107,7 @@ serve({
   process: (method) => cluster.processes[method](cluster.nodes[0]),
   refuse: () => cluster.links.apply({ id: 'r', rule: { kind: 'refuse' }, links: [{ from: 'app', to: 'db' }], seed: 1 }),
   heal: () => cluster.links.remove('r'),
+  pass: (isOn) => cluster.egress.pass(isOn),
   unnamed: () => cluster.egress.unnamed(),
   unguarded: () => cluster.egress.unguarded(),
   stop: () => cluster.stop().then(cluster.residue),

@@ -52,3 +52,14 @@ test('the readings have each value that some loader would give', () => {
 
   expect(new Set(values)).toEqual(new Set(['one', 'one#two', 'three$FOUR', 'three4']));
 });
+
+test('reads the files above and just below the folder of the command, and the nearest wins', () => {
+  const folder = join(place, 'backend');
+  for (const below of ['src/shop', 'node_modules/other']) mkdirSync(join(folder, below), { recursive: true });
+  writeFileSync(join(place, '.env'), 'ABOVE=1\nBOTH=above');
+  writeFileSync(join(folder, '.env'), 'BOTH=own');
+  writeFileSync(join(folder, 'src/shop/.env'), 'BELOW=1\nBOTH=below');
+  writeFileSync(join(folder, 'node_modules/other/.env'), 'OTHER=1');
+
+  expect(variablesInFiles(folder, {})).toEqual({ ABOVE: '1', BELOW: '1', BOTH: 'own' });
+});

@@ -61,6 +61,9 @@ export class OutsideCalls {
   }
 
   async warn(): Promise<void> {
+    const { hosting, requests } = this.#application;
+    // Such tests have no file that names hosts, and their result lists each refusal as left out.
+    if (hosting.tests && requests.outside === undefined) return;
     const fresh = (await warningsOf(this.#application, this.#run.cluster)).filter((one) => !this.#told.has(one));
     recordWarnings(this.#run, fresh);
     for (const warning of fresh) {

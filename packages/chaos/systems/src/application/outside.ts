@@ -13,7 +13,8 @@ export async function unnamedIn({ requests }: Application, cluster: Cluster): Pr
 }
 
 export function explainUnnamed({ requests, hosting }: Application, address: UnnamedAddress): Explained {
-  const [{ node }, name] = [address, nameOfAddress(address)];
+  const name = nameOfAddress(address);
+  const node = hosting.tests && address.node === hosting.target.services?.[0]?.nodes[0] ? 'a test' : address.node;
   const add = hosting.target.compose
     ? 'Add a mock to the Compose file, with that name as its network alias'
     : `Add under "outside": ${lineFor(address)}`;
@@ -93,6 +94,7 @@ export const outsideNamed: Checker = {
   check(history) {
     const all = [...new Set(valuesOfEvents<string>(history, EVENT))];
     const more = all.length > MOST_NAMED ? ` The history has ${all.length - MOST_NAMED} more.` : '';
-    return all.length === 0 ? pass() : fail(`${all.slice(0, MOST_NAMED).join(' Also, ')}${more}`, []);
+    const reason = `${all.slice(0, MOST_NAMED).join(' Also, ')}${more}`.replace(/\.$/, '');
+    return all.length === 0 ? pass() : fail(reason, []);
   },
 };

@@ -21,7 +21,6 @@ const post = supertest({
 async function setUp() {
   if (WAY !== 'set-up') return;
   execFileSync('sh', ['-c', 'echo set-up >> old.txt']);
-  await receipts.call('/set-up');
 }
 
 describe('orders', () => {
@@ -29,6 +28,7 @@ describe('orders', () => {
   after(async () => {
     await store.close();
     receipts.close();
+    if (WAY === 'thread') await receipts.sendInThread();
     if (WAY === 'hook') await receipts.flush();
     while (WAY === 'timer' && !receipts.isEmpty()) await setImmediate();
   });

@@ -4,6 +4,7 @@ const { createSocket } = require('node:dgram');
 const fs = require('node:fs');
 const http = require('node:http');
 const { promisify } = require('node:util');
+const threads = require('node:worker_threads');
 
 const { WAY, OUTSIDE_PORT, OUTSIDE_UDP_PORT } = process.env;
 const agent = new http.Agent({ keepAlive: true });
@@ -43,6 +44,11 @@ async function sendEveryWay() {
   udp.close();
 }
 
+function sendInThread() {
+  const code = `for (let left = ${waiting.length}; left > 0; left--) fetch('http://127.0.0.1:${OUTSIDE_PORT}/receipt').catch(() => {})`;
+  return new Promise((resolve) => new threads.Worker(code, { eval: true, env: {} }).on('exit', resolve));
+}
+
 if (WAY === 'every-way') process.once('beforeExit', sendEveryWay);
 if (WAY === 'exit') process.on('exit', () => fs.appendFileSync('old.txt', 'receipt\n'.repeat(waiting.length)));
 if (WAY === 'metrics') {
@@ -54,8 +60,8 @@ if (WAY === 'timer')
   setInterval(() => isClosed && waiting.splice(0).map(() => call('/receipt').catch(() => {})), 5).unref();
 
 module.exports = {
-  call,
   flush,
+  sendInThread,
   isEmpty: () => waiting.length === 0,
   add: () => (WAY === 'retry' ? retry() : waiting.push('receipt')),
   close: () => (isClosed = true),

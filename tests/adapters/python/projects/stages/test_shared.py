@@ -18,15 +18,11 @@ def resource():
         return
     if SHARES == "file":
         Path("owner.txt").write_text(str(os.getpid()))
-    if SHARES == "build":
-        Path("catalogue.txt").write_text("the same in each worker")
     yield
 
 
 @pytest.fixture(autouse=True)
 def use():
-    if SHARES == "provider":
-        socket.create_connection(("127.0.0.1", int(os.environ["PORT"]))).close()
     if SHARES == "file":
         assert Path("owner.txt").read_text() == str(os.getpid())
 
