@@ -10,13 +10,15 @@ export function leadTo(server: Server, address: Address): void {
   server.on('error', () => undefined);
 }
 
-export function forward(inner: Socket, { host, port }: Address): void {
+/** Returns the connection to that address. */
+export function forward(inner: Socket, { host, port }: Address): Socket {
   // The end of a request is not the end of its answer.
   inner.allowHalfOpen = true;
   const outer = connect({ host, port, noDelay: true, allowHalfOpen: true });
   inner.setNoDelay(true);
   join(inner, outer);
   join(outer, inner);
+  return outer;
 }
 
 /** What comes from one goes to the other, its end and its break too. */

@@ -36,7 +36,7 @@ export const requestsSchema = z.object({
   traffic: trafficSchema.optional(),
   commands: namedCommandsSchema.optional(),
   outside: outsideSchema.optional(),
-  /** Consent that cases repeat the real calls of a program whose connections this machine cannot refuse. */
+  /** Consent that the run repeats real calls: all of them without `outside`, and else those that this machine cannot refuse. */
   allowOutsideCalls: z.boolean('must be true or false').optional(),
   /** Sent first, and again after a 401. Other requests take `{login.PATH}` from the last response. */
   login: stepsSchema('POST /session').optional(),

@@ -8,9 +8,9 @@
  * The adapters read the state from a file. A namespace leads each such connection to this process, which dials in its place.
  */
 import { renameSync, writeFileSync } from 'node:fs';
-import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
-import { pipeline } from 'node:stream';
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import type { PassFile } from '@qflow/adapters';
+import { forward } from '../gateway.ts';
 import { Attempts, type Dialled } from './attempts.ts';
 import type { Namespace } from './namespace.ts';
 
@@ -95,18 +95,13 @@ export class Passage {
     this.attempts.add({ host, port });
     if (!passes()) return void inner.resetAndDestroy();
 
-    const outer = connect({ host, port, allowHalfOpen: true, noDelay: true });
-    const { attempts } = this;
-    async function* whilePassing(chunks: AsyncIterable<Buffer>) {
-      for await (const chunk of chunks) {
-        if (!passes()) {
-          attempts.add({ host, port });
-          throw new Error('refused');
-        }
-        yield chunk;
-      }
-    }
+    const outer = forward(inner, { host, port });
     this.#sockets.add(inner.once('close', () => this.#sockets.delete(inner)));
-    pipeline(inner.setNoDelay(true), whilePassing, outer, inner, () => outer.destroy());
+    inner.prependListener('data', () => {
+      if (passes()) return;
+      this.attempts.add({ host, port });
+      outer.destroy();
+      inner.resetAndDestroy();
+    });
   }
 }

@@ -33,7 +33,7 @@ const methods = {
         link.setUpstream(upstream);
     }
   },
-  forward: (to: Address, socket: Socket): void => forward(socket, to),
+  forward: (to: Address, socket: Socket): void => void forward(socket, to),
   serve(id: number, port: number, listener: Server): void {
     const link = links.find(({ address }) => address.port === port);
     if (link === undefined) leadTo(listener, { host: '127.0.0.1', port });

@@ -113,7 +113,7 @@ const methods = {
     if (listening.has(keyOf(address))) entrances.set(keyOf(address), server);
     else server.close();
   },
-  admit: (address: Address, socket: Socket): void => forward(socket, address),
+  admit: (address: Address, socket: Socket): void => void forward(socket, address),
   refresh: () => listeners.refresh(),
   /** The lookups of a name count for the lowest port at which it was dialled. */
   async unnamed(): Promise<readonly Attempted[]> {
