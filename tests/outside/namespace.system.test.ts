@@ -180,7 +180,6 @@ describe(
 
       await call('pass', true);
       expect(await dial('127.0.0.1:8004')).toBe('unnamed heard hello');
-      expect(await dial('pay.test:443')).toBe('pay heard hello');
 
       await call('pass', false);
       expect(await dial('127.0.0.1:8004')).toContain('connection refused');

@@ -10,6 +10,8 @@ vi.setConfig({ testTimeout: 600_000 });
 
 const ORDERS = 'POST /orders';
 const AS_ORDINARY_USER = ['unshare', '--map-user=1000', '--map-group=1000'];
+const OF_ANOTHER_USER = ['sh', '-c', 'chmod -R a+w . && chown -R 1234:1234 . && exec "$@"', 'sh'];
+const withMountAt = (folder: string) => ['unshare', '-rm', 'sh', '-c', 'mount -t tmpfs none "$0" && exec "$@"', folder];
 
 async function leaks(WAY: string, means: Means, variables = {}, launcher: readonly string[] = []) {
   const { port, seen } = await decoy();
@@ -67,8 +69,13 @@ test.each(['sandbox', 'adapters'] as const)('a Unix socket of the developer is o
   expect([endpoints, seen.connections], said).toEqual([{ [ORDERS]: 'passed' }, 1]);
 });
 
-test.each([[[]], [AS_ORDINARY_USER]])('no worker changes the project or the home folder %j', async (launcher) => {
-  const home = mkdtempSync(join(tmpdir(), 'home-'));
+test.each([
+  ['as root', []],
+  ['as an ordinary user', AS_ORDINARY_USER],
+  ['with a mount in the project', [...withMountAt('own'), ...AS_ORDINARY_USER]],
+  ['in the project of another user', [...OF_ANOTHER_USER, ...AS_ORDINARY_USER]],
+])('no worker changes the project or the home folder, %s', async (_, launcher) => {
+  const home = mkdtempSync(join(tmpdir(), 'a home, with: signs-'));
   onTestFinished(() => rmSync(home, { recursive: true }));
   const { cwd, run } = await leaks('files', 'sandbox', { HOME: home }, launcher);
 

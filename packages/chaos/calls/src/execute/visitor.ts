@@ -12,6 +12,7 @@ import { openCheckpoints } from '../sandbox/tests/stores.ts';
 import { type Announced, endpointOf, type Follower, TestRun } from '../sandbox/tests/test-run.ts';
 import {
   declinedObstacle,
+  failedBehindLandlock,
   failedCommandObstacle,
   missedObstacle,
   refusedDialObstacle,
@@ -75,6 +76,8 @@ export class Visitor implements Follower {
   /** The last address outside the run that its command has tried. */
   #refusedDial: string | undefined;
   readonly #ofContainers = new Set<string>();
+  /** Of the last test that has failed. */
+  #error: string | undefined;
   #begun = 0;
   #pauses: Pauses | undefined;
   #command: TestRun | undefined;
@@ -88,6 +91,8 @@ export class Visitor implements Follower {
         this.#visits.set(stop.key, [...(this.#visits.get(stop.key) ?? []), visit]);
       }
   }
+
+  readonly on: NonNullable<Follower['on']> = { end: ({ error }) => (this.#error = error ?? this.#error) };
 
   /** A test stays paused until the engine asks for the next subject. */
   async *subjects(given: Given, copy: DataCopy | undefined): AsyncIterable<Subject> {
@@ -133,6 +138,7 @@ export class Visitor implements Follower {
     const { exit, lateRefusal } = this.#command ?? {};
     if (this.#refusedDial !== undefined && lateRefusal === undefined) return refusedDialObstacle(this.#refusedDial);
     if (this.#round.confinement.sandbox && this.#begun === 0 && exit?.code) return failedCommandObstacle(exit.summary);
+    if (this.#round.confinement.closedPorts && this.#error && !lateRefusal) return failedBehindLandlock(this.#error);
     return missedObstacle(lateRefusal);
   }
 

@@ -158,6 +158,12 @@ export const refusedDialPart = (target: string): LeftOut => ({
   why: 'only the first run of the tests reaches the outside, so it was refused',
 });
 
+export const failedBehindLandlock = (error: string): Obstacle => ({
+  cause: 'test-setup',
+  why: `its test failed with "${error}" in a worker, where native code and other programs cannot connect to your other servers`,
+  fix: 'Mock such a call, or give that client the address in DATABASE_URL. If there is none, let the test do the same in each run.',
+});
+
 export const failedCommandObstacle = (summary: string): Obstacle => ({
   cause: 'test-setup',
   why: `in a worker's sandbox, the command of the tests ran no test and ${summary}`,

@@ -56,7 +56,8 @@ const methods = {
     const host = way !== 'clients' ? controlAddressOf(index) : network().namespaces.places.nodes[index]!.address;
     leadTo(server, { host, port: way === 'peers' ? linkPort : apiPort });
   },
-  admit: (index: number, socket: Socket): void => forward(socket, { host: controlAddressOf(index), port: linkPort }),
+  admit: (index: number, socket: Socket): void =>
+    void forward(socket, { host: controlAddressOf(index), port: linkPort }),
   async fixPort(index: number, port: number): Promise<void> {
     const { nodes, places } = network().namespaces;
     const rules = fixedPortRules(port, places.nodes[index]!.address);

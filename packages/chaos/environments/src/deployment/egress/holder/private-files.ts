@@ -8,6 +8,7 @@
  * at /mnt/data, for example, / and /mnt become new folders, while /home, /usr and /mnt/data each get an overlay.
  */
 import {
+  chmodSync,
   cpSync,
   existsSync,
   lstatSync,
@@ -15,7 +16,6 @@ import {
   readdirSync,
   readFileSync,
   realpathSync,
-  rmSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
@@ -31,7 +31,7 @@ export interface PrivateFilesRequest {
   readonly writable: readonly string[];
   /** These folders and sockets stay those of the machine. */
   readonly shared: readonly string[];
-  /** A folder that does not exist yet. It takes the changes. */
+  /** A folder that does not exist yet. It takes the changes, on disk only with an old kernel. */
   readonly scratch: string;
 }
 
@@ -69,10 +69,8 @@ export class PrivateFiles {
     const { shared, scratch } = this.#request;
     mkdirSync(scratch, { mode: 0o700 });
     if (hasTmpfsAttributes()) await mount('-t', 'tmpfs', 'none', scratch);
-    else process.once('exit', () => removeLayers(scratch));
     mkdirSync(this.root);
-    // Only a mount can become a root.
-    await mount('--bind', this.root, this.root);
+    await mount('-t', 'tmpfs', 'none', this.root);
     await this.#copyFolder('/');
     if (existsSync('/dev/shm')) await this.#copyFolder(realpathSync('/dev/shm'));
     for (const path of shared) {
@@ -109,6 +107,8 @@ export class PrivateFiles {
     symlinkSync(path, join(layer, 'lower'));
     const options = 'lowerdir=lower,upperdir=upper,workdir=work,userxattr';
     await run(['mount', '-n', '-t', 'overlay', 'overlay', '-o', options, join(this.root, path)], '', layer);
+    // The kernel gives this folder no rights, so a layer on disk could not be deleted.
+    chmodSync(join(layer, 'work/work'), 0o700);
   }
 
   /** Its mount point is there already. */
@@ -171,10 +171,4 @@ function hasCopied(path: string, target: string): boolean {
   } catch {
     return false;
   }
-}
-
-/** Leaves `root` alone: it has the shared folders below it. */
-function removeLayers(scratch: string): void {
-  for (const name of namesIn(scratch).filter((one) => one !== 'root'))
-    rmSync(join(scratch, name), { recursive: true, force: true });
 }

@@ -26,7 +26,7 @@ export const isWithin = (folder: string, path: string): boolean =>
 export function copyFolderItself(folder: string, target: string): void {
   const { mode, uid, gid } = lstatSync(folder);
   mkdirSync(target, { recursive: true });
-  chmodSync(target, mode);
+  chmodSync(target, mode | constants.S_IRWXU);
   try {
     chownSync(target, uid, gid);
   } catch {
