@@ -29,7 +29,10 @@ export function withOnly(means: Means, project: Project): Project {
   onTestFinished(() => rmSync(folder, { recursive: true }));
   for (const name of { sandbox: [], landlock: ['unshare'], adapters: ['unshare', 'python3'] }[means])
     symlinkSync('/bin/false', join(folder, name));
-  return { ...project, variables: { ...project.variables, PATH: `${folder}:${process.env.PATH}` } };
+  return {
+    ...project,
+    variables: { ...project.variables, PATH: `${folder}:${project.variables?.PATH ?? process.env.PATH}` },
+  };
 }
 
 /** A copy of a project, in which one test runs `qflow-chaos test`. */

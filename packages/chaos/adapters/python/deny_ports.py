@@ -1,7 +1,8 @@
 """Runs a command that cannot connect to some TCP ports, on any host: deny_ports.py 80,443 COMMAND...
 
-Landlock binds the command and all its children, in any language, and needs no privilege. It knows only lists of allowed ports, so each
-other port gets a rule. Linux has these rules from 6.7 on. Where they are missing, this program exits with 125.
+Landlock binds the command and all its children, in any language, and needs no privilege. It knows only lists of allowed
+ports, so each other port gets a rule. Linux has these rules from 6.7 on. Where they are missing, this program exits
+with 125.
 """
 
 import ctypes

@@ -15,9 +15,7 @@ const context = {
   createTranslator: () => () => '',
   report: ({ range }: { readonly range: readonly [number, number] }) => found.push(range),
 };
-const scanners = rules
-  .filter(({ meta }) => !LEFT_OUT.test(meta.id))
-  .map((rule) => rule.create(context as never, {}));
+const scanners = rules.filter(({ meta }) => !LEFT_OUT.test(meta.id)).map((rule) => rule.create(context as never, {}));
 
 /** Masks the tokens of well-known providers, such as GitHub's `ghp_…`, wherever they stand. */
 export function withoutTokens(content: string): string {

@@ -45,7 +45,10 @@ if WAY == "socket":
     with suppress(OSError), socket.socket(socket.AF_UNIX) as link:
         link.connect(os.environ["DECOY_PATH"])
 if WAY == "files":
-    subprocess.run(["sh", "-c", "echo set-up >> old/notes.txt; echo set-up >> ~/history; rm -rf build; mkdir build"], check=True)
+    subprocess.run(
+        ["sh", "-c", "echo set-up >> old/notes.txt; echo set-up >> ~/history; rm -rf old/build; mkdir old/build"],
+        check=True,
+    )
 
 
 @app.post("/orders")

@@ -29,7 +29,11 @@ ATTEMPTS = {
     "shell": lambda: os.system("touch old/touched"),
     "write": lambda: NOTES.write_text("changed"),
     "write-in-folder": lambda: os.open(NOTES.name, os.O_WRONLY | os.O_TRUNC, dir_fd=os.open("old", os.O_RDONLY)),
-    "write-by-link": lambda: (Path("link").unlink(missing_ok=True), os.symlink(NOTES, "link"), Path("link").write_text("changed")),
+    "write-by-link": lambda: (
+        Path("link").unlink(missing_ok=True),
+        os.symlink(NOTES, "link"),
+        Path("link").write_text("changed"),
+    ),
     "replace": lambda: (Path("new").touch(), os.replace("new", NOTES)),
     "delete": lambda: shutil.rmtree("old"),
 }

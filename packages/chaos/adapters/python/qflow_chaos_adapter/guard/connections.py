@@ -88,7 +88,9 @@ def lead_path(path: Any) -> None:
 
 
 def _ask_tool(target: str) -> None:
-    if not run.is_fork and not tool.tell("dial", target=target, isOfContainers=_is_managing_containers.get())["isAllowed"]:
+    if run.is_fork:
+        return
+    if not tool.tell("dial", target=target, isOfContainers=_is_managing_containers.get())["isAllowed"]:
         raise ConnectionRefusedError(ECONNREFUSED, f"qflow-chaos refuses to repeat the connection to {target}")
 
 

@@ -1,4 +1,4 @@
-"""For a worker without a sandbox: knows the files that its process has made, and tells the tool of those it replaces."""
+"""For a worker without a sandbox: knows the files that its process has made, and reports those it replaces."""
 
 import os
 from os.path import dirname

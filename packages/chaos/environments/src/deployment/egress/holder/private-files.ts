@@ -35,6 +35,7 @@ export interface PrivateFilesRequest {
   readonly scratch: string;
 }
 
+const BATCH = 16;
 const OF_KERNEL = ['/proc', '/sys', '/dev'];
 
 const mount = (...words: readonly string[]) => run(['mount', '-n', ...words]);
@@ -92,7 +93,7 @@ export class PrivateFiles {
     const failure = await this.#overlay(path).catch((thrown: Error) => thrown);
     if (failure === undefined) {
       const nearest = below.filter((one) => !below.some((other) => other !== one && isWithin(other, one)));
-      await Promise.all(nearest.map((one) => this.#copyMount(one)));
+      await inBatches(nearest, (one) => this.#copyMount(one));
     } else if (below.length > 0) await this.#rebuild(path);
     else if (isWithin(path, this.#request.directory)) throw failure;
     else await this.#bindReadOnly(path);
@@ -123,19 +124,20 @@ export class PrivateFiles {
 
   async #rebuild(folder: string): Promise<void> {
     copyFolderItself(folder, join(this.root, folder));
-    const copying = namesIn(folder).map(async (name) => {
-      const path = join(folder, name);
-      const target = join(this.root, path);
-      const stats = this.#statsOf(path);
-      if (stats?.isDirectory()) {
-        mkdirSync(target, { recursive: true });
-        await this.#copyFolder(path);
-      } else if (stats?.isFile() && stats.size > MOST_COPIED_BYTES) {
-        writeFileSync(target, '');
-        await this.#bindReadOnly(path);
-      } else if (stats?.isFile() || stats?.isSymbolicLink()) hasCopied(path, target);
-    });
-    await Promise.all(copying);
+    await inBatches(namesIn(folder), (name) => this.#copyEntry(join(folder, name)));
+  }
+
+  /** Sockets and devices are left out. */
+  async #copyEntry(path: string): Promise<void> {
+    const target = join(this.root, path);
+    const stats = this.#statsOf(path);
+    if (stats?.isDirectory()) {
+      mkdirSync(target, { recursive: true });
+      await this.#copyFolder(path);
+    } else if (stats?.isFile() && stats.size > MOST_COPIED_BYTES) {
+      writeFileSync(target, '');
+      await this.#bindReadOnly(path);
+    } else if (stats?.isFile() || stats?.isSymbolicLink()) hasCopied(path, target);
   }
 
   /** `mount` does this in two steps, and may fail after the first. The path is then left empty. */
@@ -152,6 +154,11 @@ export class PrivateFiles {
       return undefined;
     }
   }
+}
+
+/** Each mount starts a program, and a folder such as /tmp may have thousands of entries. */
+async function inBatches(paths: readonly string[], copy: (path: string) => Promise<void>): Promise<void> {
+  for (let from = 0; from < paths.length; from += BATCH) await Promise.all(paths.slice(from, from + BATCH).map(copy));
 }
 
 /** None where this user may not list them. */
