@@ -21,6 +21,8 @@ jobs:
         with:
           node-version: 22
       - run: sudo apt-get update && sudo apt-get install -y postgresql
+      # Ubuntu 24.04 forbids the user namespaces that the sandbox of a worker needs.
+      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: npm ci
       # Only a pull request has GITHUB_BASE_REF. Unlike npx, this path never downloads a package.
       - run: >-
@@ -37,10 +39,4 @@ jobs:
         uses: actions/upload-artifact@v4
         with:
           name: chaos
-          # The data folders of nodes are not masked, so they stay here.
-          path: |
-            results/chaos/*.*
-            results/chaos/**/history.jsonl
-            results/chaos/**/run.json
-            results/chaos/**/deployment/logs
-            results/chaos/trial/logs
+          path: results/chaos

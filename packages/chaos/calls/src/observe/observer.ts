@@ -12,13 +12,13 @@ import type { Observation, Outcome } from '../model/observation.ts';
 import { loginOf } from '../model/values.ts';
 import { jsonIn } from '../recording/message.ts';
 import type { Message } from '../sandbox/tests/control.ts';
+import { Outreach } from '../sandbox/tests/outreach.ts';
 import { MOST_READS } from '../sandbox/tests/pauses.ts';
 import { canBeSent } from '../sandbox/tests/probe.ts';
 import type { OwnStores } from '../sandbox/tests/stores.ts';
 import { type Announced, endpointOf, type Follower } from '../sandbox/tests/test-run.ts';
 import type { Statement } from '../trace/statement.ts';
 import { CallLog } from './call-log.ts';
-import { Outreach } from './outreach.ts';
 import { counted } from './wording.ts';
 
 /** The memory of the test process is read after so many tests. */

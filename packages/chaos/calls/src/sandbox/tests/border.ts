@@ -1,6 +1,6 @@
 import type { OpenPort, Sandbox } from '@qflow/core';
-import { portOf } from '../../observe/outreach.ts';
 import type { Message } from './control.ts';
+import { portOf } from './outreach.ts';
 
 /** The ports that cross the border of a sandbox during one command. Without a sandbox, each port stays as it is. */
 export class Border {

@@ -13,7 +13,7 @@ import type { SandboxRequest } from '@qflow/core';
 import { socketTable } from '@qflow/host';
 import { runProgram } from '@qflow/host/programs';
 import type { Instruments } from '../../harness/instruments.ts';
-import { type Outreach, portOf } from '../../observe/outreach.ts';
+import { type Outreach, portOf } from './outreach.ts';
 import { describeUnguarded } from './wording.ts';
 
 /** Ports below 1024 are closed too. These are those of PostgreSQL, MySQL, Redis, MongoDB, AMQP, Kafka, Elasticsearch, NATS and mail. */

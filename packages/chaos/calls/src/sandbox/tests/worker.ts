@@ -40,7 +40,7 @@ export class Worker {
   /** The services that it starts from now on run there too. */
   async sandboxFor(request: SandboxRequest): Promise<Sandbox> {
     const opened = await this.instruments.run.cluster.openSandbox!(request);
-    if ('why' in opened) throw new Error(opened.why);
+    if ('why' in opened) throw new Error(`a worker has lost its sandbox, since ${opened.why}`);
     return opened;
   }
 
