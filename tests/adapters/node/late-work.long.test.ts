@@ -53,11 +53,10 @@ test('in a sandbox, no way of late work reaches the outside', async () => {
 });
 
 test('without a sandbox, a later test may repeat the command that came before the first request', async () => {
-  const { said, status, tests, written } = await runLateWork('set-up', 'node --test', {}, 'adapters');
+  const { said, status, failedInWorkers, leftOut } = await runLateWork('set-up', 'node --test', {}, 'adapters');
 
-  expect([status, tests?.runs], said).toEqual([0, 1]);
-  // Both tests run in the first stage, and once more in one worker.
-  expect(written).toBe('set-up\n'.repeat(4));
+  expect([status, failedInWorkers], said).toEqual([0, []]);
+  expect(leftOut).not.toContain('after cases');
 });
 
 test('a thread with variables of its own sends only the receipt of the test', async () => {
