@@ -1,3 +1,4 @@
+import { userInfo } from 'node:os';
 import type { OwnStore, StoreProtocol } from '../contract.ts';
 
 type Variables = Readonly<Record<string, string>>;
@@ -14,15 +15,17 @@ const kinds: Readonly<Record<StoreProtocol, { scheme: string; schemes: RegExp; n
 
 /**
  * Leads each variable with the URL of a store to the run's own, since no adapter reaches a native client such as Prisma's.
- * The driver and the name of the database stay.
+ * The driver and the name of the database stay, and so does a role of PostgreSQL. `user` is a role that has to exist beforehand.
  */
 export function storeVariables(given: Variables, stores: readonly OwnStore[]) {
-  const addressOf = (store: OwnStore, scheme: string, path?: string, query = '') => {
+  const addressOf = (store: OwnStore, scheme: string, path?: string, query = '', role?: string) => {
     const database = path || (store.protocol === 'redis' ? '0' : DATABASE);
+    const user = role ?? store.user;
     return {
       store,
+      user: role,
       database,
-      url: `${scheme}://${store.user && `${store.user}@`}127.0.0.1:${store.proxiedPort}/${database}${query}`,
+      url: `${scheme}://${user && `${user}@`}127.0.0.1:${store.proxiedPort}/${database}${query}`,
     };
   };
   const found = Object.entries(given).flatMap(([name, value]) => {
@@ -30,28 +33,43 @@ export function storeVariables(given: Variables, stores: readonly OwnStore[]) {
     const scheme = written.replace(/(?<=^redis|^valkey)s$|\+srv$/, '');
     const store = stores.find(({ protocol }) => kinds[protocol].schemes.test(scheme));
     const [schema] = /(?<=[?&])schema=[\w-]+/.exec(value) ?? [];
-    return store ? [[name, addressOf(store, scheme, path, schema && `?${schema}`)] as const] : [];
+    const role = store?.protocol === 'postgres' ? /^[\w+]+:\/\/([\w.-]+)(?::.*)?@/.exec(value)?.[1] : undefined;
+    return store ? [[name, addressOf(store, scheme, path, schema && `?${schema}`, role)] as const] : [];
   });
+  // Tests that know the server's own superuser may create the other roles themselves.
+  const hasSuperuser = found.some(([, { store, user }]) => user === store.user);
+  const named = found.map(
+    ([name, address]) => [name, hasSuperuser ? { ...address, user: undefined } : address] as const,
+  );
   const usual = stores
     .toSorted((one, other) => Number(one.protocol === 'mongodb') - Number(other.protocol === 'mongodb'))
     .flatMap((store) =>
       kinds[store.protocol].names.map((name) => [name, addressOf(store, kinds[store.protocol].scheme)] as const),
     );
-  return new Map([...usual.reverse(), ...found]);
+  return new Map([...usual.reverse(), ...named]);
+}
+
+/** The role of `psql` and `createdb`, where their arguments name none. */
+export function defaultRoleOf(given: Variables): string | undefined {
+  try {
+    return given.PGUSER || userInfo().username;
+  } catch {
+    // A container may run as a user without a name.
+    return undefined;
+  }
 }
 
 /** For `psql`, `createdb`, `mysql` and their like, where their arguments name no server. */
 export const variablesOfClients = (stores: readonly OwnStore[]): Variables =>
   Object.assign(
     {},
-    ...stores.toReversed().map(({ protocol, proxiedPort, user }) => {
+    ...stores.toReversed().map(({ protocol, proxiedPort }) => {
       if (protocol === 'mysql') return { MYSQL_HOST: '127.0.0.1', MYSQL_TCP_PORT: `${proxiedPort}` };
       return (
         protocol === 'postgres' && {
           PGHOST: '127.0.0.1',
           PGHOSTADDR: '127.0.0.1',
           PGPORT: `${proxiedPort}`,
-          PGUSER: user,
           PGSSLMODE: 'disable',
         }
       );

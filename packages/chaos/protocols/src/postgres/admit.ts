@@ -1,15 +1,16 @@
 import type { Login } from '../state/store.ts';
 import { connectTo } from './databases.ts';
+import { applyRowSecurity, createMissingRole, isAssumedSuperuser } from './roles.ts';
 
 export async function admitToPostgres(url: URL, { user, database }: Login): Promise<void> {
   const client = await connectTo(url);
-  const lacks = async (rows: string, name: string) =>
-    !(await client.query(`select from ${rows} = $1`, [name])).rowCount;
   try {
-    if (user && (await lacks('pg_roles where rolname', user)))
-      await client.query(`create role ${client.escapeIdentifier(user)} login superuser`);
-    if (database && (await lacks('pg_database where datname', database)))
-      await client.query(`create database ${client.escapeIdentifier(database)}`);
+    if (user) await createMissingRole(client, user);
+    if (database && !(await client.query('select from pg_database where datname = $1', [database])).rowCount) {
+      const owner = user ? `owner ${client.escapeIdentifier(user)}` : '';
+      await client.query(`create database ${client.escapeIdentifier(database)} ${owner}`);
+    }
+    if (user && (await isAssumedSuperuser(client, user))) await applyRowSecurity(url, { user, database });
   } finally {
     await client.end();
   }

@@ -7,6 +7,7 @@ import { admitToPostgres } from '../postgres/admit.ts';
 import { locatePostgres } from '../postgres/location.ts';
 import { executeInPostgres, renewPostgres } from '../postgres/renew.ts';
 import { rewindPostgres } from '../postgres/rewinder.ts';
+import { applyRowSecurity } from '../postgres/roles.ts';
 import { locateRedis } from '../redis/location.ts';
 import { renewRedis } from '../redis/renew.ts';
 import { rewindRedis } from '../redis/rewinder.ts';
@@ -20,6 +21,7 @@ interface Kind {
   locate(url: URL): Promise<Location>;
   readonly rewind: OpenRewinder;
   admit?(url: URL, login: Login): Promise<void>;
+  applyRowSecurity?(url: URL, login: Login): Promise<void>;
   renew(url: URL, login: Login, dump?: string): Promise<void>;
   execute?(url: URL, statements: readonly string[]): Promise<void>;
 }
@@ -29,6 +31,7 @@ const kinds: Partial<Record<CallProtocol, Kind>> = {
     locate: locatePostgres,
     rewind: rewindPostgres,
     admit: admitToPostgres,
+    applyRowSecurity,
     renew: renewPostgres,
     execute: executeInPostgres,
   },
@@ -46,7 +49,9 @@ export interface OwnStore {
   openRewinder(mirror: Mirror): Promise<Rewinder>;
   /** Creates the database of a login, and in PostgreSQL its role, where they are missing. */
   admit(login: Login): Promise<void>;
-  /** Empties the database of a login, or all of Redis or MongoDB. @param dump of `pg_dump`, for its new content */
+  /** Where several roles have logged in, one may have protected a table since the login of another. */
+  applyRowSecurity(): Promise<void>;
+  /** Empties the database of a login, or all of Redis or MongoDB. @param dump of its new roles and content */
   renew(login: Login, dump?: string): Promise<void>;
   /** Only PostgreSQL runs them, in its first database. */
   execute(statements: readonly string[]): Promise<void>;
@@ -54,12 +59,20 @@ export interface OwnStore {
 
 /** The only way to a rewinder. @throws Error in one line, where the server gives no proof */
 export async function verifyOwnership(protocol: CallProtocol, url: URL, place: OwnPlace): Promise<OwnStore> {
-  const { locate, rewind, admit, renew, execute } = kinds[protocol]!;
+  const { locate, rewind, admit, applyRowSecurity, renew, execute } = kinds[protocol]!;
   const why = await whyNotIn(place, () => locate(url));
   if (why !== undefined) throw new Error(why);
+  /** The latest of each role. */
+  const logins = new Map<string, Login>();
   return {
     openRewinder: (mirror) => rewind(url, mirror),
-    admit: async (login) => admit?.(url, login),
+    async admit(login) {
+      if (login.user && login.database) logins.set(login.user, login);
+      await admit?.(url, login);
+    },
+    async applyRowSecurity() {
+      if (logins.size > 1) for (const login of logins.values()) await applyRowSecurity?.(url, login);
+    },
     renew: (login, dump) => renew(url, login, dump),
     execute: async (statements) => execute?.(url, statements),
   };

@@ -8,7 +8,9 @@ from ..guard import connections
 # The server of the image listens on TCP only after its scripts in /docker-entrypoint-initdb.d have run.
 _DUMP = """command -v pg_dump >/dev/null || exit
 for attempt in $(seq 600); do pg_isready -q -h 127.0.0.1 && break; sleep 0.1; done
-PGPASSWORD=$POSTGRES_PASSWORD pg_dump -h 127.0.0.1 -U "$0" -d "$1" --inserts --no-owner --no-privileges 2>/dev/null"""
+export PGPASSWORD="$POSTGRES_PASSWORD"
+pg_dumpall -h 127.0.0.1 -U "$0" -l "$1" --roles-only --no-role-passwords 2>/dev/null &&
+  pg_dump -h 127.0.0.1 -U "$0" -d "$1" --inserts 2>/dev/null"""
 
 
 def install(module: Any) -> None:

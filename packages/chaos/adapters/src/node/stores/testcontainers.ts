@@ -4,6 +4,7 @@ import { onLoad } from '../hooks/commonjs.ts';
 import { type Around, type Internal, wrap } from '../hooks/wrap.ts';
 import { managingContainers, mayBeOfCase } from '../pause/state.ts';
 import { tell } from '../tool/channel.ts';
+import { claim } from '../tool/claims.ts';
 import { settings } from '../tool/settings.ts';
 
 const USUAL_PORTS: Readonly<Record<StoreProtocol, number>> = {
@@ -16,7 +17,9 @@ const USUAL_PORTS: Readonly<Record<StoreProtocol, number>> = {
 /** The server of the image listens on TCP only after its scripts in /docker-entrypoint-initdb.d have run. */
 const DUMP = `command -v pg_dump >/dev/null || exit
 for attempt in $(seq 600); do pg_isready -q -h 127.0.0.1 && break; sleep 0.1; done
-PGPASSWORD=$POSTGRES_PASSWORD pg_dump -h 127.0.0.1 -U "$0" -d "$1" --inserts --no-owner --no-privileges 2>/dev/null`;
+export PGPASSWORD="$POSTGRES_PASSWORD"
+pg_dumpall -h 127.0.0.1 -U "$0" -l "$1" --roles-only --no-role-passwords 2>/dev/null &&
+  pg_dump -h 127.0.0.1 -U "$0" -d "$1" --inserts 2>/dev/null`;
 
 const firstOf = (protocol: string) => settings.tests.stores.find((store) => store.protocol === protocol);
 
@@ -45,7 +48,9 @@ async function replaceByStores(started: Internal, variables: Readonly<Record<str
     const store = firstOf(protocol);
     const mapped = mappedPortOf(started, port);
     if (store === undefined || mapped === undefined) continue;
-    tell('container', { store: store.name, ...(await contentOf(started, store, variables)) });
+    // With `withReuse`, each start gives the same container, and the tests expect the data that they have left.
+    const isNew = claim(`container-${started.getId()}-${store.name}`);
+    if (isNew) tell('container', { store: store.name, ...(await contentOf(started, store, variables)) });
     // So the address also serves programs without an adapter, such as Prisma's migrations.
     for (const name of ['getMappedPort', 'getFirstMappedPort'].filter((one) => one in started)) {
       wrap(started, name, (portOf, args) => (portOf(...args) === mapped ? store.proxiedPort : portOf(...args)));
