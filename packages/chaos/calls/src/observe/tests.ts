@@ -4,6 +4,7 @@ import { lacksResponse } from '../model/invocation.ts';
 import type { Observation } from '../model/observation.ts';
 import { entriesAmong } from '../plan/entries.ts';
 import { type Given, TESTS_LOG } from '../sandbox/tests/command.ts';
+import { describeStoreVariables } from '../sandbox/tests/store-variables.ts';
 import { TestRun } from '../sandbox/tests/test-run.ts';
 import {
   MIGRATE_FIRST,
@@ -75,7 +76,8 @@ export async function observeTests(
   log.record(caseEvents.tests, result);
 
   const failure = describeFailure(observer, failed, exit);
-  const advice = `${observer.calls.hasMissedTable ? `${MIGRATE_FIRST}. ` : ''}The output is in ${logs}/${TESTS_LOG}`;
+  const variables = describeStoreVariables(stores, application.hosting.directory);
+  const advice = `${observer.calls.hasMissedTable ? `${MIGRATE_FIRST}. ` : ''}${variables}. The output is in ${logs}/${TESTS_LOG}`;
   if (all.length === 0) {
     if (tests.size + failed.length === 0 && given.only.length > 0)
       throw new Error(`no test of --test ran, and the command of the tests ${exit?.summary}`);

@@ -6,17 +6,15 @@ import {
   CoverageLog,
   claimsFolderOf,
   prepareScripts,
-  storeVariables,
   TEST_CODE,
   type TestSettings,
-  variablesInFiles,
-  variablesOfClients,
 } from '@qflow/adapters';
 import type { Cluster, ProgramExit } from '@qflow/core';
 import type { Application } from '@qflow/systems';
 import { stacksFileOf } from '../../code/stacks-file.ts';
 import { lastPartOf } from '../../model/named-functions.ts';
 import { UNBOUNDED_MS } from '../../recording/source.ts';
+import { prepareStoreVariables } from './store-variables.ts';
 import type { OwnStores } from './stores.ts';
 
 export const TESTS_LOG = 'tests.log';
@@ -44,14 +42,7 @@ export async function runTests(
     throw new Error('this run has no directory for results, so it starts no commands');
   const { directory, env = {}, tests } = hosting;
   const [shell, fill] = [process.env as Record<string, string>, (text: string) => tests!.filled(text, cluster)];
-  const own: Record<string, string> = { ...shell, ...variablesOfClients(stores.addresses) };
-  for (const [name, { store, database, url }] of storeVariables(
-    { ...variablesInFiles(directory), ...shell },
-    stores.addresses,
-  )) {
-    await stores.login({ store: store.name, database });
-    own[name] = url;
-  }
+  const own: Record<string, string> = { ...shell, ...(await prepareStoreVariables(stores, directory)) };
   for (const [name, text] of Object.entries(env)) own[name] = fill(text);
   const others = services[0]!.calls!.filter((name) => !stores.addresses.some((store) => store.name === name));
   const stacksFile = stacksFileOf(cluster)!;

@@ -29,6 +29,7 @@ export async function ownStoresOf(application: Application, cluster: Cluster) {
   return {
     addresses,
     login: ({ store, ...login }: Message<'login'>) => inTurn(() => ownOf(store).admit(login)),
+    applyRowSecurity: () => Promise.all(proved.map(({ own }) => own.applyRowSecurity())),
     renew: ({ store, dump, ...login }: Message<'container'>) =>
       inTurn(async () => {
         try {

@@ -193,10 +193,11 @@ export class TestRun {
     const follower = this.#follower;
     const { run, log } = server.instruments;
     return {
-      begin: (message, pid) => {
+      begin: async (message, pid) => {
         if (this.#pause !== undefined && pid !== this.#running?.pid) throw new Error(IN_PARALLEL);
         this.#running = { test: follower.nameOf?.(message.test) ?? message.test, pid };
         follower.on?.begin?.(message, pid);
+        await stores.applyRowSecurity();
       },
       end: (message, pid) => {
         this.#running = undefined;
@@ -217,7 +218,10 @@ export class TestRun {
       mark: ({ store }) =>
         this.#checkpoints!.mark(store, this.#running !== undefined && this.#running.test !== this.#lastPaused),
       restore: (message) => this.#checkpoints!.restore(message),
-      request: (message, pid) => ({ pauses: this.#pause === undefined && this.#onRequest(message, pid) }),
+      request: async (message, pid) => {
+        if (this.#pause === undefined) await stores.applyRowSecurity();
+        return { pauses: this.#pause === undefined && this.#onRequest(message, pid) };
+      },
       response: async (message, pid) => {
         const announced = this.#open.get(`${pid} ${message.context}`);
         this.#open.delete(`${pid} ${message.context}`);
