@@ -19,7 +19,9 @@ interface Recipe {
 
 const recipes = {
   postgres: (): Recipe => ({
-    programs: ['postgres', 'initdb', 'pg_ctl', 'pg_isready', 'pg_dump', 'psql'].map((one) => `${POSTGRES}/bin/${one}`),
+    programs: ['postgres', 'initdb', 'pg_ctl', 'pg_isready', 'pg_dump', 'pg_dumpall', 'psql'].map(
+      (one) => `${POSTGRES}/bin/${one}`,
+    ),
     data: [`${POSTGRES}/lib`, '/usr/share/postgresql', '/usr/share/zoneinfo/UTC'],
     lines: [
       'COPY postgres-entrypoint /bin/',
@@ -32,10 +34,14 @@ const recipes = {
     ],
   }),
   mysql: (): Recipe => ({
-    programs: ['mariadbd', 'my_print_defaults', 'resolveip'].map(installed),
-    data: [installed('mariadb-install-db'), '/usr/share/mysql', '/usr/share/mariadb', '/usr/lib/mysql'].filter(
-      existsSync,
-    ),
+    programs: ['mariadbd', 'mariadb-tzinfo-to-sql', 'my_print_defaults', 'resolveip'].map(installed),
+    data: [
+      installed('mariadb-install-db'),
+      '/usr/share/mysql',
+      '/usr/share/mariadb',
+      '/usr/lib/mysql',
+      '/usr/share/zoneinfo/Europe',
+    ].filter(existsSync),
   }),
   redis: (): Recipe => ({
     programs: [findProgram('redis-server', process.env.PATH)!],
@@ -75,6 +81,8 @@ function build({ programs, data = [], lines = [] }: Recipe, name: string): void 
 
 export const containers = (): readonly string[] =>
   docker('ps', '--all', '--format={{.Image}} {{.State}}').split('\n').filter(Boolean);
+
+export const volumes = (): readonly string[] => docker('volume', 'ls', '--quiet').split('\n').filter(Boolean);
 
 /** Starts a command on a machine without PostgreSQL. */
 export const withoutPostgres = [

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { copyOf } from '../adapters/project.ts';
-import { cardsOn, containers, provideImage } from './store-images.ts';
+import { cardsOn, containers, provideImage, volumes } from './store-images.ts';
 
 const timeout = 600_000;
 /** .ci/beds/test installs these before the bed starts. */
@@ -19,7 +19,7 @@ test.for(['mysql', 'redis', 'mongodb'] as const)(
     const ran = await copyOf({ ...cardsOn(store), stores: `${store}=${store}:own` }).run('races');
 
     expect(ran, ran.said).toMatchObject({ status: 1, endpoints: { 'POST /spend': 'failed' } });
-    expect(containers()).toEqual([]);
+    expect([...containers(), ...volumes()]).toEqual([]);
   },
 );
 
@@ -64,10 +64,24 @@ test.for(Object.entries(runners))(
   },
 );
 
+test('a container gives its roles to the store, and a reused one keeps its rows', { timeout }, async () => {
+  provideImage('postgres', 'postgres:15');
+  onTestFinished(removeContainers);
+  const folder = join(import.meta.dirname, 'own-tests/reused-container');
+  const variables = { TESTCONTAINERS_RYUK_DISABLED: 'true' };
+
+  const ran = await copyOf({ folder, command: ['node', '--test'], modules, stores: 'postgres', variables }).run(
+    'races',
+  );
+
+  expect(ran, ran.said).toMatchObject({ status: 0, tests: { passed: 3, failed: [] }, failedInWorkers: [] });
+  expect(ran.endpoints).toEqual({ 'POST /views': 'passed' });
+});
+
 /** The stand-in for Ryuk never ends. */
 function removeContainers(): void {
   const ids = execFileSync('docker', ['ps', '--all', '--quiet', '--filter=label=org.testcontainers'], {
     encoding: 'utf8',
   });
-  if (ids !== '') execFileSync('docker', ['rm', '--force', ...ids.trim().split('\n')]);
+  if (ids !== '') execFileSync('docker', ['rm', '--force', '--volumes', ...ids.trim().split('\n')]);
 }

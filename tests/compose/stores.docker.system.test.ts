@@ -4,7 +4,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { copyOf } from '../adapters/project.ts';
-import { asOrdinaryUser, cardsOn, containers, provideImage, withoutPostgres } from './store-images.ts';
+import { asOrdinaryUser, cardsOn, containers, provideImage, volumes, withoutPostgres } from './store-images.ts';
 
 const timeout = 300_000;
 const failing = { status: 1, endpoints: { 'POST /spend': 'failed' } };
@@ -21,7 +21,7 @@ test('without PostgreSQL, an ordinary user finds the bug on the usual image, and
   expect(buggy, buggy.said).toMatchObject(failing);
   expect(buggy.said).toContain('runs in Docker, from postgres:17, since it is not installed');
   expect(fixed, fixed.said).toMatchObject({ status: 0, endpoints: { 'POST /spend': 'passed' } });
-  expect(containers()).toEqual([]);
+  expect([...containers(), ...volumes()]).toEqual([]);
 });
 
 test('an extension that the installed server lacks comes from the image of the Compose file', { timeout }, async () => {
@@ -40,7 +40,9 @@ test('an extension that the installed server lacks comes from the image of the C
   expect(containers()).toEqual([]);
 });
 
-test('the store listens only on loopback, and the watchdog removes it after a kill', { timeout }, async () => {
+test('the store has a port on loopback and a volume, and the watchdog removes both after a kill', {
+  timeout,
+}, async () => {
   provideImage('postgres', 'postgres:15');
   const { start, cwd } = copyOf({
     ...cardsOn('postgres'),
@@ -50,12 +52,33 @@ test('the store listens only on loopback, and the watchdog removes it after a ki
   const { child } = start();
   await expect.poll(() => existsSync(join(cwd, 'begun')), { timeout }).toBe(true);
 
-  const listeners = execFileSync('ss', ['-Hltnp'], { encoding: 'utf8' }).match(/^.*"postgres".*$/gm);
-  expect(listeners).toEqual([expect.stringMatching(/ 127\.0\.0\.1:\d+ /)]);
+  const format = '--format={{.Networks}} {{.Ports}} {{.Mounts}}';
+  const shown = execFileSync('docker', ['ps', '--no-trunc', format], { encoding: 'utf8' });
+  expect(shown).toMatch(new RegExp(`^bridge 127\\.0\\.0\\.1:(\\d+)->\\1/tcp ${volumes()}\\n$`));
+  expect(volumes()).toHaveLength(1);
   expect(containers()).toEqual(['postgres:15 running']);
   child.kill('SIGKILL');
 
-  await expect.poll(containers, { timeout: 60_000 }).toEqual([]);
+  await expect.poll(() => [...containers(), ...volumes()], { timeout: 60_000 }).toEqual([]);
+});
+
+test('an image runs on the platform of the Compose file, or not at all', { timeout }, async () => {
+  provideImage('postgres', 'localhost/postgres:15');
+  const own = execFileSync('docker', ['version', '--format=linux/{{.Server.Arch}}'], { encoding: 'utf8' }).trim();
+  const { cwd, run } = copyOf({ ...cardsOn('postgres'), stores: 'postgres=localhost/postgres:15' });
+  const tryOn = (platform: string) => {
+    writeFileSync(
+      join(cwd, 'compose.yaml'),
+      `services: { db: { image: "localhost/postgres:15", platform: ${platform} } }`,
+    );
+    return run('--try');
+  };
+
+  const fitting = await tryOn(own);
+  const foreign = await tryOn('linux/s390x');
+
+  expect(fitting.status, fitting.said).toBe(0);
+  expect(foreign).toMatchObject({ status: 2, said: expect.stringContaining('cannot be pulled for linux/s390x') });
 });
 
 test('with neither a server nor an engine, one line tells how to install the server', { timeout }, async () => {

@@ -92,6 +92,7 @@ target:
 target.services.NAME:
   preset: A [server that the tool knows how to start](../applications.md#presets).
   image: Beside `tests`, the Docker image from which [that server runs](../test-databases.md#installed-or-in-docker).
+  platform: The platform of that image, such as `linux/amd64`. Default that of your Compose file, or else of the engine.
   settings: *settings
   start: The command that starts the service.
   url: The URL of a service that runs already. Only its links get faults.

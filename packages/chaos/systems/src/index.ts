@@ -45,7 +45,7 @@ export { wordsOf } from './http/words.ts';
 export { Aborted, type Operations } from './operations/operations.ts';
 export { presets as servicePresets } from './presets/catalogue.ts';
 export { type EtcdOptions, etcd } from './presets/etcd/etcd.ts';
-export { imageName, openImage, openLocalEngine } from './presets/image.ts';
+export { imageName, openImage, openLocalEngine, platformName } from './presets/image.ts';
 export { nats } from './presets/nats/nats.ts';
 export { missingExtensions } from './presets/postgres/extensions.ts';
 export { postgres } from './presets/postgres/postgres.ts';

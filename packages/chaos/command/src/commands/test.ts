@@ -49,8 +49,8 @@ export async function test(
     throw new Misuse('--with', `${config} names the stores under "services"; leave out --with`);
   const root = resolve(io.workingDirectory, dirname(config), String(keys.directory ?? '.'));
   const services = await withImages(Object(keys.services), root, flags, io);
-  const hasNewImage = Object.entries(services).some(
-    ([name, one]) => Object(one).image !== Object(keys.services[name]).image,
+  const hasNewImage = Object.entries(services).some(([name, one]) =>
+    ['image', 'platform'].some((key) => Object(one)[key] !== Object(keys.services[name])[key]),
   );
   if (command.length + entries.length === 0 && !hasNewImage) return run(names, { ...flags, config }, io, catalogues);
   const written = tests.run ? tests : { run: tests };

@@ -18,6 +18,8 @@ interface ComposeService {
   readonly image: string;
   /** The whole name, with its variables. Empty for a service that is built. */
   readonly reference: string;
+  /** With its variables. Empty for that of the engine. */
+  readonly platform: string;
   /** Inside the container; 0 where it shows no HTTP port. */
   readonly port: number;
   readonly rank: number;
@@ -67,6 +69,7 @@ function serviceOf(name: string, { build, ports, expose, profiles, ...said }: Fi
     name,
     image,
     reference,
+    platform: stringOf(said.platform),
     port: hasNoHttp ? 0 : (inside[0] ?? 0),
     rank,
     isOptional: profiles !== undefined,

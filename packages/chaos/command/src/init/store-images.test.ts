@@ -1,7 +1,7 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: Compose writes its variables so.
 import { expect, test } from 'vitest';
 import { initialized } from '../testing/initialized.ts';
-import { extensionsOf, imageInComposeFile } from './store-images.ts';
+import { extensionsOf, imagesInComposeFile } from './store-images.ts';
 
 test.each([
   [{ 'requirements.txt': 'flask\npgvector' }, ['vector']],
@@ -31,5 +31,5 @@ test.each([
 ])('the service %s with %j gives PostgreSQL the image %s', async (service, shell, image) => {
   const { project } = await initialized({ 'compose.yaml': `services: { db: ${service} }`, '.env': 'OF_FILE=14' });
 
-  expect(imageInComposeFile(project, 'postgres', shell)).toBe(image);
+  expect(imagesInComposeFile(project, 'postgres', shell)[0]?.name).toBe(image);
 });

@@ -1,4 +1,4 @@
-import { imageName } from '@qflow/systems';
+import { imageName, platformName } from '@qflow/systems';
 import { parse } from 'dotenv';
 import { composeFileOf } from './compose-file.ts';
 import { pythonLibrariesOf } from './frameworks/python.ts';
@@ -39,13 +39,14 @@ export function extensionsOf(root: string): readonly string[] {
 export const imageWith = (extensions: readonly string[]): string | undefined =>
   separateExtensions.find(({ extension }) => extensions.includes(extension))?.image;
 
-/** The image of a preset's server in the project's Compose file. */
-export function imageInComposeFile(root: string, preset: string, shell: NodeJS.ProcessEnv): string | undefined {
+/** The images of a preset's server in the project's Compose file, each with its platform. */
+export function imagesInComposeFile(root: string, preset: string, shell: NodeJS.ProcessEnv) {
   const project = new Project(root);
   const variables = { ...parse(project.text('.env')), ...shell };
   const fill = (_: string, braced?: string, fallback = '', bare = ''): string => variables[braced ?? bare] || fallback;
-  return composeFileOf(project)
-    ?.services.filter(({ image }) => serverOf(image)?.preset === preset)
-    .map(({ reference }) => reference.replace(/\$\{(\w+)(?::?-([^}]*))?\}|\$(\w+)/g, fill))
-    .find((name) => imageName.test(name) && !name.endsWith(':'));
+  const filled = (text: string): string => text.replace(/\$\{(\w+)(?::?-([^}]*))?\}|\$(\w+)/g, fill);
+  return (composeFileOf(project)?.services ?? [])
+    .filter(({ image }) => serverOf(image)?.preset === preset)
+    .map(({ reference, platform }) => ({ name: filled(reference), platform: platformName.exec(filled(platform))?.[0] }))
+    .filter(({ name }) => imageName.test(name) && !name.endsWith(':'));
 }

@@ -4,13 +4,19 @@ import type { Preset, ServerImage } from './preset.ts';
 /** No name begins with a hyphen, so Docker takes none for an option. */
 export const imageName = /^\w[\w./:@-]{0,299}$/;
 
+export const platformName = /^linux\/[\w./-]{1,30}$/;
+
+type Named = Omit<ServerImage, 'server'>;
+
+export const platformFlagOf = ({ platform }: Named): readonly string[] => (platform ? [`--platform=${platform}`] : []);
+
 const PULL_MS = 900_000;
 const FIRST_PROGRAM = 'for name; do command -v "$name" >/dev/null && echo "$name" && break; done; true';
 
 let engine: Promise<Engine> | undefined;
 const images = new Map<string, Promise<ServerImage>>();
 
-/** The engine has to share the loopback, the folders and the users of this machine. @throws Error in one line */
+/** The engine has to publish its ports on this machine. @throws Error in one line */
 export async function openLocalEngine(): Promise<Engine> {
   engine ??= openEngine();
   const opened = await engine;
@@ -20,26 +26,33 @@ export async function openLocalEngine(): Promise<Engine> {
 }
 
 /** Pulls a missing image, and finds the server in it. @throws Error in one line */
-export function openImage(name: string, preset: Preset, onPull?: () => void): Promise<ServerImage> {
+export function openImage(image: Named, preset: Preset, onPull?: () => void): Promise<ServerImage> {
   const { servers } = preset.inDocker!;
-  const key = `${name} ${servers}`;
-  if (!images.has(key)) images.set(key, examine(name, servers, onPull));
+  const key = `${image.name} ${image.platform} ${servers}`;
+  if (!images.has(key)) images.set(key, examine(image, servers, onPull));
   return images.get(key)!;
 }
 
-async function examine(name: string, servers: readonly string[], onPull?: () => void): Promise<ServerImage> {
+async function examine(image: Named, servers: readonly string[], onPull?: () => void): Promise<ServerImage> {
   const { run } = await openLocalEngine();
-  await run(['image', 'inspect', '--format={{.Id}}', name]).catch(() => {
+  const { name } = image;
+  const flags = platformFlagOf(image);
+  const start = ['run', '--rm', '--pull=never', ...flags, '--network=none', '--entrypoint=sh', name];
+  const search = () => run([...start, '-c', FIRST_PROGRAM, 'sh', ...servers]);
+  const withoutShell = (why: string) => new Error(`the image ${name} runs no shell (${why})`);
+  // Only a start tells whether the engine has the image for that platform too.
+  const found = await search().catch(async ({ message }: Error) => {
+    const isThere = await run(['image', 'inspect', '--format={{.Id}}', name]).catch(() => false);
+    if (isThere && image.platform === undefined) throw withoutShell(message);
     onPull?.();
-    return run(['pull', '--quiet', name], { timeoutMs: PULL_MS }).catch(({ message }: Error) => {
-      throw new Error(`the image ${name} cannot be pulled (${message})`);
+    await run(['pull', '--quiet', ...flags, name], { timeoutMs: PULL_MS }).catch(({ message }: Error) => {
+      throw new Error(
+        `the image ${name} cannot be pulled${image.platform ? ` for ${image.platform}` : ''} (${message})`,
+      );
     });
-  });
-  const search = ['run', '--rm', '--network=none', '--entrypoint=sh', name, '-c', FIRST_PROGRAM, 'sh', ...servers];
-  const found = await run(search).catch(({ message }: Error) => {
-    throw new Error(`the image ${name} runs no shell (${message})`);
+    return search().catch(({ message }: Error) => Promise.reject(withoutShell(message)));
   });
   const server = found.trim();
   if (server === '') throw new Error(`the image ${name} has no program ${servers.join(' or ')} in its PATH`);
-  return { name, server };
+  return { ...image, server };
 }

@@ -11,14 +11,24 @@ export interface ServerImage {
   readonly name: string;
   /** The name of that program. */
   readonly server: string;
+  /** Such as linux/amd64. Default: that of the engine. */
+  readonly platform?: string | undefined;
 }
+
+/** In a container, a server has to listen on all addresses. The engine publishes its port on loopback alone. */
+export const listeningHostOf = (image?: ServerImage): string => (image === undefined ? '127.0.0.1' : '0.0.0.0');
 
 /** A server that one word starts. It listens on 127.0.0.1, and keeps every acknowledged write by default. */
 export interface Preset {
   /** The installed server, or its bare name where none is found. */
   program(): NeededProgram;
   /** Present where it can run in Docker: its usual image, and the names that its program may have in an image. */
-  readonly inDocker?: { readonly image: string; readonly servers: readonly string[] };
+  readonly inDocker?: {
+    readonly image: string;
+    readonly servers: readonly string[];
+    /** The file in its data by which a running server proves to be the run's own. */
+    readonly lockFile?: string;
+  };
   /** Settings that would move its address or data, or leave something behind. */
   readonly fixedSettings: RegExp;
   readonly stopSignal: NonNullable<CommandSpecification['stopSignal']>;

@@ -3,7 +3,7 @@ import { commandSchema, processKeys } from '../../http/command-schema.ts';
 import { asking } from '../../http/requests.ts';
 import { either } from '../../http/schema-parts.ts';
 import { presets } from '../../presets/catalogue.ts';
-import { imageName } from '../../presets/image.ts';
+import { imageName, platformName } from '../../presets/image.ts';
 import { termsSchema } from '../../system/terms.ts';
 import { mistakeInUrl } from './external.ts';
 
@@ -13,6 +13,7 @@ const listed = presetNames.join(', ');
 const presetName = z.enum(presetNames, `must be one of ${listed}`);
 
 const IMAGE = 'must be the name of a Docker image, such as postgres:17';
+const PLATFORM = 'must be a platform of Docker, such as linux/amd64';
 
 const commandService = z.strictObject(
   {
@@ -29,6 +30,8 @@ const presetService = z.strictObject({
   preset: presetName,
   /** Only beside `tests`: the server runs in Docker, from this image. */
   image: z.string(IMAGE).regex(imageName, IMAGE).optional(),
+  /** Of that image. */
+  platform: z.string(PLATFORM).regex(platformName, PLATFORM).optional(),
   /** The port that its callers have built in. */
   port: processKeys.port,
   /** Configuration of the server, by its own names. */

@@ -1,17 +1,23 @@
-// A store in Docker is a node like an installed one: its process is `docker run`, it listens on the loopback of this machine, and
-// its data lies in the folder of the run. So the same proof of ownership holds, and that folder can be emptied and copied.
+/**
+ * A store in Docker is a node like an installed one. Its process is the `docker` program, and its port is published on loopback.
+ *
+ * Each start makes a new container, whose data lies in a volume: a folder that a virtual machine shares, as on macOS, is slow and has
+ * other owners. The node's folder is copied into the volume before the server starts, and back after it has ended. So the tool fills,
+ * copies and empties that folder as that of an installed server. The volume has no name, and is removed with its container.
+ */
 import { randomBytes } from 'node:crypto';
 import { chmodSync, writeFileSync } from 'node:fs';
+import { readdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type CommandUndo, MAX_COMMAND_TIMEOUT_MS, type PrepareRequest } from '@qflow/core';
 import { hostCommands } from '@qflow/host';
 import { OWNER_LABEL, ROLE_LABEL } from '@qflow/host/programs';
 import { presets } from '../../presets/catalogue.ts';
-import { openImage, openLocalEngine } from '../../presets/image.ts';
-import type { Command, Preset } from '../../presets/preset.ts';
+import { openImage, openLocalEngine, platformFlagOf } from '../../presets/image.ts';
+import type { Command } from '../../presets/preset.ts';
 import type { NodePlace } from '../../system/place.ts';
 import { handOver } from '../../system/without-root.ts';
-import type { WrittenService } from './schema.ts';
+import type { PresetService, WrittenService } from './schema.ts';
 
 type HostCommands = ReturnType<typeof hostCommands>;
 type RunJob = NonNullable<PrepareRequest['run']>;
@@ -25,6 +31,13 @@ export interface StoreContainers {
 
 /** PostgreSQL refuses root. */
 const NOBODY = 65_534;
+const COPY_MS = 300_000;
+/** The copies keep their owner, who is the user of the container. */
+const START_WITH_DATA = `data=$1 accounts=$2; shift 2
+docker create --name="$0" "$@" >/dev/null &&
+  docker cp "$accounts" "$0:/etc/passwd" &&
+  docker cp "$data" "$0:\${data%/*}" &&
+  exec docker start --attach --interactive "$0"`;
 /** The input closes with the tool. So the server ends even where the watchdog is killed too. */
 const WHILE_INPUT_IS_OPEN = 'exec 3<&0; { cat <&3; kill -s "$0" 1; } >/dev/null 2>&1 & exec "$@"';
 
@@ -48,10 +61,7 @@ export async function openStoreContainers(
   try {
     for (const [index, service] of services.entries()) {
       if ('preset' in service && service.image !== undefined)
-        containers.set(
-          index,
-          await openContainer(service.image, presets[service.preset], places[index]!, commands, run!),
-        );
+        containers.set(index, await openContainer(service, places[index]!, commands, run!));
     }
   } catch (thrown) {
     await close();
@@ -60,22 +70,18 @@ export async function openStoreContainers(
   return { of: ({ index }) => containers.get(index), close };
 }
 
-async function openContainer(named: string, preset: Preset, { data }: NodePlace, commands: HostCommands, run: RunJob) {
+async function openContainer(service: PresetService, place: NodePlace, commands: HostCommands, run: RunJob) {
+  const { data } = place;
+  const preset = presets[service.preset];
   const engine = await openLocalEngine();
-  const image = await openImage(named, preset);
+  const image = await openImage({ name: service.image!, platform: service.platform }, preset);
   const name = `qflow-chaos-${randomBytes(6).toString('hex')}`;
   const removal = ['rm', '--force', '--volumes', name];
-  const docker = (words: readonly string[]) => ({
-    executable: 'docker',
-    arguments: words,
-    environment: engine.variables,
-    directory: '/',
-  });
   const undo: CommandUndo = {
     undo: 'command',
     fault: 'docker',
     on: name,
-    run: docker(removal),
+    run: { executable: 'docker', arguments: removal, environment: engine.variables, directory: '/' },
     timeoutMs: MAX_COMMAND_TIMEOUT_MS,
   };
   await commands.register(undo, Number.MAX_SAFE_INTEGER);
@@ -86,18 +92,39 @@ async function openContainer(named: string, preset: Preset, { data }: NodePlace,
   writeFileSync(accounts, `store:x:${user}::/tmp:/bin/sh\n`);
   chmodSync(accounts, 0o644);
   const handOverData = (): void => handOver(data, NOBODY);
-  // A failure shows in the next start, which meets the name, and in the undo.
-  const remove = async (): Promise<void> => void (await engine.run(removal).catch(() => undefined));
+  const copyOut = (path: string) => engine.run(['cp', `${name}:${data}/${path}`, data], { timeoutMs: COPY_MS });
+  let hasLockFile = false;
 
-  function inContainer({ executable, arguments: words, environment, directory = data }: Command): Command {
+  /** A failure shows in the next start, which meets no data or the same name, and in the undo. */
+  async function takeDataAndRemove(): Promise<void> {
+    hasLockFile = false;
+    await engine.run(['kill', name]).catch(() => undefined);
+    try {
+      for (const entry of await readdir(data)) await rm(join(data, entry), { recursive: true });
+      await copyOut('.');
+      handOverData();
+    } catch {
+      // The container was never made, or the run has removed it.
+    }
+    await engine.run(removal).catch(() => undefined);
+  }
+
+  function inContainer({ executable, arguments: words, environment, directory = data }: Command, ...flags: string[]) {
     const variables = Object.entries(environment).filter(([variable]) => variable !== 'PATH');
-    return docker([
-      ...['run', '--interactive', `--name=${name}`, `--label=${OWNER_LABEL}=${name}`, `--label=${ROLE_LABEL}=store`],
-      ...['--network=host', '--userns=host', `--user=${user}`, '--cap-drop=ALL', '--security-opt=label=disable'],
-      ...['--log-driver=none', '--no-healthcheck', mountOf(data, data), `${mountOf(accounts, '/etc/passwd')},readonly`],
+    const creation = [
+      ...['--interactive', `--label=${OWNER_LABEL}=${name}`, `--label=${ROLE_LABEL}=store`, ...platformFlagOf(image)],
+      ...[`--user=${user}`, '--cap-drop=ALL', '--log-driver=none', '--no-healthcheck', volumeAt(dirname(data))],
+      // A replica set of MongoDB tells this name to its clients.
+      '--hostname=localhost',
       ...variables.map(([variable, value]) => `--env=${variable}=${value}`),
-      ...[`--workdir=${directory}`, `--entrypoint=${executable}`, image.name, ...words],
-    ]);
+      ...[...flags, '--entrypoint=sh', image.name, '-c', 'cd "$0" && exec "$@"', directory, executable, ...words],
+    ];
+    return {
+      executable: '/bin/sh',
+      arguments: ['-c', START_WITH_DATA, name, data, accounts, ...creation],
+      environment: engine.variables,
+      directory: '/',
+    };
   }
 
   return {
@@ -108,17 +135,29 @@ async function openContainer(named: string, preset: Preset, { data }: NodePlace,
 
     run(job: Parameters<RunJob>[0]): Promise<void> {
       handOverData();
-      return run({ ...job, command: inContainer(job.command) }).finally(remove);
+      return run({ ...job, command: inContainer(job.command, '--network=none') }).finally(takeDataAndRemove);
     },
 
     serve(server: Command) {
       const signal = preset.stopSignal.replace('SIG', '');
       const words = ['-c', WHILE_INPUT_IS_OPEN, signal, server.executable, ...server.arguments];
-      return { ...inContainer({ ...server, executable: 'sh', arguments: words }), afterExit: remove };
+      const published = `--publish=127.0.0.1:${place.port()}:${place.port()}`;
+      const command = inContainer({ ...server, executable: 'sh', arguments: words }, published);
+      return { ...command, afterExit: takeDataAndRemove };
+    },
+
+    /** After each response of its server. The proof of ownership looks for the lock file in the node's folder. */
+    async onReady(): Promise<void> {
+      const { lockFile } = preset.inDocker!;
+      if (lockFile === undefined || hasLockFile) return;
+      hasLockFile = await copyOut(lockFile).then(
+        () => true,
+        () => false,
+      );
     },
   };
 }
 
 /** Docker reads these fields as a line of CSV. */
-const mountOf = (source: string, target: string): string =>
-  `--mount=${['type=bind', `source=${source}`, `target=${target}`].map((field) => `"${field.replaceAll('"', '""')}"`)}`;
+const volumeAt = (target: string): string =>
+  `--mount=type=volume,volume-nocopy,"target=${target.replaceAll('"', '""')}"`;

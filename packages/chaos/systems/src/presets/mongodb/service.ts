@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { firstInstalled, homebrew } from '../installed.ts';
-import type { Preset } from '../preset.ts';
+import { listeningHostOf, type Preset } from '../preset.ts';
 import { ping } from './ping.ts';
 
 const usual = ['/usr/bin', ...homebrew.map((prefix) => `${prefix}/opt/mongodb-community*/bin`)];
@@ -20,7 +20,7 @@ export const mongodb: Preset = {
   // Files append their options with "&".
   url: (port) => `mongodb://127.0.0.1:${port}/app?directConnection=true`,
 
-  async initialize({ data, port }, _, settings) {
+  async initialize({ data, port }, _, settings, image) {
     const all = {
       'systemLog.quiet': true,
       'storage.wiredTiger.engineConfig.cacheSizeGB': 0.25,
@@ -29,7 +29,7 @@ export const mongodb: Preset = {
       'replication.oplogSizeMB': 128,
       ...settings,
       'replication.replSetName': 'rs0',
-      'net.bindIp': '127.0.0.1',
+      'net.bindIp': listeningHostOf(image),
       'net.port': port(),
       'net.unixDomainSocket.enabled': false,
       'storage.dbPath': data,

@@ -3,8 +3,9 @@ import { dirname, join } from 'node:path';
 import type { ServerSettings } from '../../database/settings.ts';
 import { isProgram, type NeededProgram } from '../../system/program.ts';
 import { firstInstalled, homebrew } from '../installed.ts';
-import type { Command, ServerImage } from '../preset.ts';
+import { type Command, listeningHostOf, type ServerImage } from '../preset.ts';
 import { fillOnce } from '../snapshot.ts';
+import { bootstrapWithZones, initializeWithZones } from './time-zones.ts';
 
 const usual = [
   '/usr/sbin',
@@ -55,24 +56,33 @@ function commandOf(executable: string, data: string, settings: ServerSettings, .
   return {
     executable,
     arguments: ['--no-defaults', '--skip-name-resolve', ...options, ...flags],
-    environment: { LC_ALL: 'C', PATH: `${process.env.PATH}:/usr/bin:/bin` },
+    environment: { LC_ALL: 'C', TZ: 'UTC', PATH: `${process.env.PATH}:/usr/bin:/bin` },
     directory: join(data, 'tmp'),
   };
 }
 
-function installCommand(data: string, image?: ServerImage): Command {
-  if (!isMariadb(image))
-    return commandOf(server(image), data, { ...sizes(image), ...ofMysql }, '--initialize-insecure');
-  const script = 'mariadb-install-db';
-  const places = (image ? [] : ['bin', 'scripts']).map((folder) =>
-    join(dirname(realpathSync(server())), '..', folder, script),
-  );
-  return commandOf(
-    places.find(isProgram) ?? script,
-    data,
-    { ...sizes(image), auth_root_authentication_method: 'normal' },
-    '--skip-test-db',
-  );
+/** The path of a program that comes with the server, or else its name. */
+function besideServer(name: string, image?: ServerImage): string {
+  const folders = image ? [] : ['bin', 'scripts'];
+  return folders.map((folder) => join(dirname(realpathSync(server())), '..', folder, name)).find(isProgram) ?? name;
+}
+
+function installCommands(data: string, image?: ServerImage): readonly Command[] {
+  const converter = besideServer(isMariadb(image) ? 'mariadb-tzinfo-to-sql' : 'mysql_tzinfo_to_sql', image);
+  const inShell = (script: typeof initializeWithZones, command: Command): Command => ({
+    ...command,
+    executable: '/bin/sh',
+    arguments: script(converter, [command.executable, ...command.arguments]),
+  });
+  if (!isMariadb(image)) {
+    const first = commandOf(server(image), data, { ...sizes(image), ...ofMysql }, '--initialize-insecure');
+    return [inShell(initializeWithZones, first)];
+  }
+  const settings = { ...sizes(image), auth_root_authentication_method: 'normal' };
+  return [
+    commandOf(besideServer('mariadb-install-db', image), data, settings, '--skip-test-db'),
+    inShell(bootstrapWithZones, commandOf(server(image), data, sizes(image))),
+  ];
 }
 
 export const initialize = (
@@ -83,7 +93,7 @@ export const initialize = (
   fillOnce(image ? `${image.server} of ${image.name}` : server(), data, async () => {
     mkdirSync(join(data, 'tmp'));
     writeFileSync(join(data, 'init.sql'), initFile);
-    await run(installCommand(data, image));
+    for (const command of installCommands(data, image)) await run(command);
   });
 
 export const serverCommand = (data: string, port: number, settings: ServerSettings, image?: ServerImage): Command =>
@@ -93,7 +103,7 @@ export const serverCommand = (data: string, port: number, settings: ServerSettin
     ...settings,
     // Lets root start it, also the root of a user namespace. For other users it changes nothing.
     user: 'root',
-    bind_address: '127.0.0.1',
+    bind_address: listeningHostOf(image),
     port,
     // The path of a socket has at most 107 bytes.
     socket: '',

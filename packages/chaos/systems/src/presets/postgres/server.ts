@@ -29,16 +29,27 @@ export const fixedSettings =
 const commandOf = (words: readonly string[], data: string): Command => ({
   executable: '/bin/sh',
   arguments: withoutRoot(words, data, { program: pathOf('postgres'), dataVariable: 'PGDATA' }),
-  environment: { PGDATA: data, LC_ALL: 'C', PATH: `${process.env.PATH}:/usr/bin:/bin` },
+  environment: { PGDATA: data, LC_ALL: 'C', TZ: 'UTC', PATH: `${process.env.PATH}:/usr/bin:/bin` },
   directory: '/',
 });
 
-const programOf = (name: string, words: readonly string[], data: string, image?: ServerImage): Command =>
+const nameOf = (program: string, image?: ServerImage): string => (image === undefined ? pathOf(program) : program);
+
+const programOf = (executable: string, words: readonly string[], data: string, image?: ServerImage): Command =>
   image === undefined
-    ? commandOf([pathOf(name), ...words], data)
-    : { executable: name, arguments: words, environment: { PGDATA: data, LC_ALL: 'C' } };
+    ? commandOf([executable, ...words], data)
+    : { executable, arguments: words, environment: { PGDATA: data, LC_ALL: 'C', TZ: 'UTC' } };
 
 const initdbOptions = ['--username=postgres', '--auth=trust', '--encoding=UTF8', '--no-sync', '--wal-segsize=1'];
+
+/**
+ * The official image has the locale en_US.UTF-8. On a machine without it, ICU sorts text much alike, since PostgreSQL 15. The locale
+ * C.UTF-8 at least knows the cases of all letters. An initdb that lacks a locale leaves its directory empty.
+ */
+const inClosestLocale = `"$@" --locale=en_US.UTF-8 2>/dev/null ||
+  "$@" --locale=C.UTF-8 --locale-provider=icu --icu-locale=en-US 2>/dev/null ||
+  "$@" --locale=C.UTF-8 2>/dev/null ||
+  exec "$@"`;
 
 const fixed = {
   // The path of a socket has at most 107 bytes.
@@ -54,7 +65,8 @@ export async function initialize(
   image?: ServerImage,
 ): Promise<void> {
   await fillOnce(image ? `initdb of ${image.name}` : pathOf('initdb'), data, async () => {
-    await run(programOf('initdb', initdbOptions, data, image));
+    const words = ['-c', inClosestLocale, 'initdb', nameOf('initdb', image), ...initdbOptions];
+    await run(programOf('/bin/sh', words, data, image));
     // With --env namespaces, callers have addresses of their own.
     appendFileSync(join(data, 'pg_hba.conf'), 'host all all all trust\nhost replication all all trust\n');
     reclaim(data);
@@ -81,7 +93,7 @@ interface Place {
 export function serverCommand({ data, host, port, image }: Place, settings: ServerSettings, primary?: string): Command {
   const all = { shared_buffers: '32MB', ...settings, ...fixed, listen_addresses: host, port };
   const options = Object.entries(all).flatMap(([name, value]) => ['-c', `${name}=${value}`]);
-  if (primary === undefined) return programOf('postgres', options, data, image);
+  if (primary === undefined) return programOf(nameOf('postgres', image), options, data, image);
   const standby = ['/bin/sh', '-c', asStandby, 'standby', pathOf('pg_basebackup'), primary];
   return commandOf([...standby, pathOf('postgres'), ...options, '-c', `primary_conninfo=${primary}`], data);
 }

@@ -1,4 +1,4 @@
-import type { Preset } from '../preset.ts';
+import { listeningHostOf, type Preset } from '../preset.ts';
 import { fixedSettings, initialize, program, serverCommand } from './server.ts';
 
 /** A StartupMessage of protocol 3.0. */
@@ -10,7 +10,7 @@ function startupMessage(): Uint8Array {
 
 export const postgres: Preset = {
   program,
-  inDocker: { image: 'postgres:17', servers: ['postgres'] },
+  inDocker: { image: 'postgres:17', servers: ['postgres'], lockFile: 'postmaster.pid' },
   fixedSettings,
   // After SIGTERM it waits for its clients.
   stopSignal: 'SIGINT',
@@ -26,5 +26,5 @@ export const postgres: Preset = {
   initialize: ({ data }, run, _, image) =>
     initialize(data, (command) => run({ name: 'initdb', command, withinMs: 120_000 }), image),
   command: ({ data, port }, settings, image) =>
-    serverCommand({ data, host: '127.0.0.1', port: port(), image }, settings),
+    serverCommand({ data, host: listeningHostOf(image), port: port(), image }, settings),
 };

@@ -2,7 +2,8 @@ import { join } from 'node:path';
 import type { ServerSettings } from '../../database/settings.ts';
 import type { NodePlace } from '../../system/place.ts';
 import { folderWith, homebrew } from '../installed.ts';
-import type { Command } from '../preset.ts';
+import { type Command, listeningHostOf, type ServerImage } from '../preset.ts';
+import { withModules } from './modules.ts';
 
 export const SERVER = 'redis-server';
 export const install = '"apt-get install redis-server" (Debian) or "brew install redis" (macOS)';
@@ -30,14 +31,18 @@ const directivesOf = (settings: ServerSettings): readonly string[] =>
   Object.entries(settings).map(([name, value]) => `${name} ${textOf(value) || '""'}`);
 
 /** One server on loopback, which by default syncs every write. */
-export function standalone(data: string, port: number, settings: ServerSettings, server = installedServer()): Command {
+export function standalone(data: string, port: number, settings: ServerSettings, image?: ServerImage): Command {
   const all = { appendonly: true, appendfsync: 'always', ...common, ...settings };
+  const server = image?.server ?? installedServer();
+  const words = [
+    ...Object.entries(all).flatMap(([name, value]) => [`--${name}`, ...textOf(value).split(/ +/)]),
+    ...['--bind', listeningHostOf(image), '--port', String(port), '--dir', data],
+  ];
+  const namesModule = Object.keys(settings).some((name) => /^loadmodule$/i.test(name));
   return {
-    executable: server,
-    arguments: [
-      ...Object.entries(all).flatMap(([name, value]) => [`--${name}`, ...textOf(value).split(/ +/)]),
-      ...['--bind', '127.0.0.1', '--port', String(port), '--dir', data],
-    ],
+    ...(namesModule
+      ? { executable: server, arguments: words }
+      : { executable: '/bin/sh', arguments: withModules(server, words) }),
     // Redis exits when LANG names a locale that is not installed.
     environment: { LC_ALL: 'C' },
   };

@@ -13,5 +13,5 @@ export const redis: Preset = {
   },
   url: (port) => `redis://127.0.0.1:${port}`,
   isCopyable: (settings) => !Object.keys(settings).some((name) => /^appendonly$/i.test(name)),
-  command: ({ data, port }, settings, image) => standalone(data, port(), settings, image?.server),
+  command: ({ data, port }, settings, image) => standalone(data, port(), settings, image),
 };
