@@ -233,7 +233,11 @@ export async function prepareServices(
 
   return {
     command: (index) => ({ ...locationOf(nodes[index]!), ...processOf(nodes[index]!) }),
-    observe: async (node, endpoint, withinMs) => ({ node, ...(await observe(nodes[node.index]!, endpoint, withinMs)) }),
+    async observe(node, endpoint, withinMs) {
+      const seen = await observe(nodes[node.index]!, endpoint, withinMs);
+      if (seen.answered) await containers.of(nodes[node.index]!.place)?.onReady();
+      return { node, ...seen };
+    },
     setUp: async () => outside?.setRecording(false),
     async close() {
       egress.close?.();
