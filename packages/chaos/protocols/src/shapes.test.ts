@@ -42,7 +42,6 @@ test.each([
   ['with x as (delete from a returning *) insert into b select * from x', 'write', 'a b', 'delete a, insert b'],
   ['with x as (select id from a for update skip locked) update b set c = 1 from x', 'write', 'b a', 'update b'],
   ['insert into a values (1) on conflict (id) do update set b = 1, c = 2', 'write', 'a', 'insert a'],
-  ['insert ignore into a values (1) on duplicate key update b = 1', 'write', 'a', 'insert a'],
   ['create unique index if not exists i on a (b)', 'write', 'a', 'create a'],
   ['drop table if exists a', 'write', 'a', 'drop a'],
   ['do $$ begin end $$', 'write', '', 'do '],

@@ -1,6 +1,7 @@
 import { bounded, unique } from '../wire/shape.ts';
 import type { Description, Result } from '../wire/tapped-connection.ts';
-import type { Change, Statement } from './statement.ts';
+import type { Change } from './names.ts';
+import type { Statement } from './statement.ts';
 
 /** The most prepared statements that one connection remembers, and the most changes that name a commit. */
 const MAX_STATEMENTS = 2_000;

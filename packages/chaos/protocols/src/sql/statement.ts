@@ -2,15 +2,12 @@ import type { TracedCall } from '@qflow/core';
 import { MAX_SQL } from '../wire/framer.ts';
 import { bounded, unique, utf8, withoutIds } from '../wire/shape.ts';
 import { cachedBySql } from './cache.ts';
+import { changesOfCommand } from './commands.ts';
 import { impureFunctionsIn } from './functions.ts';
+import { type Change, isName } from './names.ts';
 import { shapeOf, unquoted, wordsOf } from './shape.ts';
+import { tablesOf } from './tables.ts';
 import { type Dialect, type Token, tokensOf } from './tokens.ts';
-
-export interface Change {
-  readonly verb: string;
-  /** Empty where the text names none. */
-  readonly table: string;
-}
 
 export interface Statement {
   readonly shape: string;
@@ -58,13 +55,10 @@ const controls: readonly (readonly [RegExp, Statement['kind']])[] = [
 ];
 const queries =
   /^(\(|select|with|values|table|explain|desc|describe|fetch|move|declare|lock|unlock|copy|set|insert|replace|update|delete|merge)$/;
-const modifiers =
-  /^(only|lateral|if|not|exists|table|tables|concurrently|low_priority|high_priority|delayed|quick|ignore|into|from)$/;
 const sessionFunctions =
   /^(pg_catalog\.)?(select|version|now|database|schema|user|current_\w+|set_config|connection_id|pg_backend_pid|pg_is_in_recovery|cast|char|varchar|convert_tz|timediff|utc_timestamp)$/;
 /** Drivers look up types on each new connection. */
 const typeCatalogue = /^(pg_catalog\.)?pg_(type|range|enum)$/;
-const isName = (word = ''): boolean => /^["\p{L}\d_]/u.test(word);
 
 const parsers: Partial<Record<Dialect, (sql: string) => readonly Statement[]>> = {};
 
@@ -101,12 +95,14 @@ function statementOf(tokens: readonly Token[], dialect: Dialect): Statement {
   }
 
   const countsRows = queries.test(verb);
-  const found = countsRows ? tablesOf(words, dialect) : { read: [], changes: [commandOf(words)], writingQueries: [] };
+  const found = countsRows
+    ? tablesOf(words, dialect)
+    : { read: [], changes: changesOfCommand(words, dialect), writingQueries: [] };
   // MySQL qualifies a table by its database, which the connection has chosen already.
   const local = (table: string) => (dialect === 'postgres' ? table : table.slice(table.indexOf('.') + 1)).slice(0, 200);
   const isPlan = verb === 'explain' && !/^explain .{0,80}analy[sz]e(?! (false|off|0))/.test(startOf(tokens));
   const changes = isPlan ? [] : found.changes.map((change) => ({ verb: change.verb, table: local(change.table) }));
-  const touches = unique([...changes.map(({ table }) => table), ...found.read.map(local)].filter(Boolean));
+  const touches = unique([...found.changes.map(({ table }) => table), ...found.read].map(local).filter(Boolean));
   const callsFunction = () =>
     words.some((word, at) => words[at + 1] === '(' && isName(word) && !sessionFunctions.test(word));
   const isPing = verb === 'select' && touches.length === 0 && !callsFunction();
@@ -147,58 +143,3 @@ const startOf = (tokens: readonly Token[]): string =>
     .slice(0, 40)
     .map(({ text }) => text.slice(0, 40).toLowerCase())
     .join(' ');
-
-function nameAfter(words: readonly string[], index: number): string {
-  const word = words.slice(index + 1, index + 7).find((one) => !modifiers.test(one));
-  return isName(word) ? unquoted(word!) : '';
-}
-
-/** Any statement that is no query may write: DDL, CALL, DO, NOTIFY, LOAD DATA. */
-function commandOf(words: readonly string[]): Change {
-  const verb = words[0]!.slice(0, 20);
-  if (verb === 'notify') return { verb, table: withoutIds(nameAfter(words, 0)) };
-  const object = words.slice(0, 10).findIndex((word) => /^(truncate|table|view|index|trigger|policy)$/.test(word));
-  const at = /^(index|trigger|policy)$/.test(words[object] ?? '') ? words.indexOf('on') : object;
-  return { verb, table: at < 0 ? '' : nameAfter(words, at) };
-}
-
-function tablesOf(words: readonly string[], dialect: Dialect) {
-  const read: string[] = [];
-  const changes: Change[] = [];
-  const writingQueries: string[] = [];
-  /** The names of the queries in a WITH follow. */
-  const noTables = ['dual', 'stdin'];
-  /** The clause at each depth of brackets. FROM also occurs in functions, as in `extract(year from day)`. */
-  const clauses = [''];
-  for (const [at, word] of words.entries()) {
-    const [before = '(', next = '', clause] = [words[at - 1], words[at + 1], clauses.at(-1)];
-    const change = (verb: string) => changes.push({ verb, table: nameAfter(words, at) });
-    const startsTable =
-      /^(straight_)?join$/.test(word) ||
-      (word === 'from' && clause !== '' && before !== 'distinct') ||
-      ((word === ',' || word === 'using') && clause === 'from') ||
-      (/^(table|lock|copy)$/.test(word) && /^[()]$/.test(before));
-
-    if (word === '(' || word === '[') clauses.push('');
-    else if (word === ')' || word === ']') clauses.length = Math.max(1, clauses.length - 1);
-    else if (word === 'copy' && at === 0 && next !== '(' && words.includes('from')) change(word);
-    else if (startsTable) {
-      if (word === 'copy' || words[at + 2] !== '(') read.push(nameAfter(words, at));
-      clauses[clauses.length - 1] = 'from';
-    } else if (/^(insert|replace|merge|update|delete)$/.test(word) && clause === '' && isName(next)) {
-      // MySQL's `delete a from accounts a` names an alias first.
-      const from = word === 'delete' && words[at + 2] === 'from' ? at + 2 : at;
-      changes.push({ verb: word, table: nameAfter(words, from) });
-      if (clauses.length > 1 && words[0] === 'with') writingQueries.push(noTables.at(-1)!);
-      clauses[clauses.length - 1] = word;
-    } else if (word === 'into' && clause === 'select' && before !== 'as' && dialect === 'postgres') change('create');
-    else if (word === 'pg_notify') changes.push({ verb: 'notify', table: '' });
-    else if (word === 'as' && clause === '' && /^(\(|materialized|not)$/.test(next)) noTables.push(unquoted(before));
-    else if (
-      /^(select|where|group|order|limit|returning|window|conflict|duplicate)$/.test(word) ||
-      (clause === 'from' && /^(set|for)$/.test(word))
-    )
-      clauses[clauses.length - 1] = word;
-  }
-  return { read: read.filter((table) => !noTables.includes(table)), changes, writingQueries };
-}
