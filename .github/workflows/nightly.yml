@@ -20,6 +20,24 @@ jobs:
       - id: list
         run: echo "commands=$(.ci/long --list | jq -Rnc '["run --all"] + [inputs | "long " + .]')" >>"$GITHUB_OUTPUT"
 
+  macos:
+    runs-on: macos-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 22
+      - uses: actions/setup-python@v5
+        with:
+          python-version: "3.12"
+      - run: brew install postgresql@17
+      - run: npm ci --no-audit --no-fund
+      - run: npm run build
+      - run: npx vitest run tests/acceptance/examples.system.test.ts
+
   part:
     needs: parts
     name: ${{ matrix.command }}

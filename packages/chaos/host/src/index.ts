@@ -14,6 +14,7 @@ export { giveWay, niceOf } from './machine/scheduling/give-way.ts';
 export { type SchedulingProbe, startSchedulingProbe } from './machine/scheduling/probe.ts';
 export { spareOfHost } from './machine/spare.ts';
 export { threadTimesOf, whyThreadsAreUnknown } from './machine/thread-times.ts';
+export { usableMemoryBytes } from './machine/usable-memory.ts';
 export {
   setWallClock,
   tryClockJump,
@@ -31,6 +32,7 @@ export {
   membersOf,
   processChanges,
   programOf,
+  scanProcesses,
   stateOf,
   whyIdentitiesAreUnknown,
 } from './processes/identity.ts';
@@ -53,6 +55,7 @@ export {
   type StopSignal,
   signal,
   signalKnown,
+  signalSoon,
   untilReaped,
   untilState,
 } from './processes/signals.ts';

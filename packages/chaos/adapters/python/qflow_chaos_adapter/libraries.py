@@ -58,6 +58,7 @@ _HOOKS = {
     "sqlalchemy.orm": "transactions.sqlalchemy_scopes:install transactions.sqlalchemy_sessions:install",
     "anyio._backends._asyncio": "forks.anyio:install",
     "concurrent.futures.thread": "forks.executors:install",
+    "_scproxy": "forks.scproxy:install",
     "logging": "forks.logging:install",
     "multiprocessing.util": "guard.processes:guard_multiprocessing",
     "unittest.mock": "replacements.mock:install",

@@ -10,7 +10,7 @@ import {
   type Terms,
   type Undo,
 } from '@qflow/core';
-import { describeExit, followOutput, NodeIsUp, type ProcessExit, processChanges } from '@qflow/host';
+import { describeExit, followOutput, NodeIsUp, type ProcessExit, processChanges, scanProcesses } from '@qflow/host';
 import type { Program } from './network.ts';
 import { type NodeStart, untilIdle, untilStarted } from './node-start.ts';
 import type { Instance, Runtime, StartedInstance } from './runtime.ts';
@@ -103,7 +103,10 @@ export function nodeProcess(options: NodeProcessOptions): NodeProcess {
     lastEndpoint = null;
     runs();
     ended = reportExit(started, output);
-    const registerStrays = () => Promise.all(started.strays().map(options.register));
+    async function registerStrays(): Promise<void> {
+      await scanProcesses();
+      await Promise.all(started.strays().map(options.register));
+    }
     const hasChanged = processChanges();
     // A node that announces its address on its output stays in the foreground, and is spared the scans.
     const following =

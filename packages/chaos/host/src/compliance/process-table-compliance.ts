@@ -18,7 +18,7 @@ export function processTableCompliance(name: string, open: () => ProcessTable): 
       parent = spawn('/bin/sh', ['-c', `sleep 0 & ${script}`, 'DECOY=argument'], {
         detached: true,
         stdio: 'ignore',
-        env: { PATH: process.env.PATH, MARKED: value },
+        env: { PATH: process.env.PATH, OPTIONS: '--one --other=2', MARKED: value },
       });
       await once(parent, 'spawn');
       await expect
@@ -64,9 +64,15 @@ export function processTableCompliance(name: string, open: () => ProcessTable): 
       expect(processes.namesOf(4_194_304)).toEqual([]);
     });
 
+    test('tells the arguments of a process', () => {
+      expect(processes.commandLineOf(parent.pid!)).toBe('sleep 602');
+      expect(processes.commandLineOf(4_194_304)).toBe('');
+    });
+
     test('reads what a process was started with, and takes no argument for it', async () => {
       const living = family().filter(({ letter }) => stateOfLetter(letter) === 'running');
       expect(living.map(({ pid }) => processes.variableOf(pid, 'MARKED'))).toEqual([value, value]);
+      expect(processes.variableOf(parent.pid!, 'OPTIONS')).toBe('--one --other=2');
       expect(processes.variableOf(parent.pid!, 'MARK')).toBeUndefined();
       expect(processes.variableOf(4_194_304, 'MARKED')).toBeUndefined();
       const found = processes.allWith('MARKED').filter((one) => one.value === value);

@@ -27,7 +27,7 @@ export function readHost(
   helpers: () => readonly ProcessIdentity[] = () => [],
 ): () => Promise<HostReading> {
   const others = watchOthersLoad();
-  const waiting = watchWaiting(() => pidsOf(nodes()));
+  const waiting = watchWaiting(() => (existsSync('/proc/self') ? pidsOf(nodes()) : []));
   // Without /proc, Linux lists none.
   const machine = { cores: cpus().length || availableParallelism(), kernel: release() };
   const tellsMemory = whyMemoryIsUnknown() === null;

@@ -3,6 +3,9 @@ import type { KernelView } from './process-table.ts';
 import { processTable } from './process-tables/of-this-machine.ts';
 import { knownMembers, scanTree } from './process-tree.ts';
 
+/** Await it right before a look at all processes, or at a tree. On a system without /proc, that look would otherwise block. */
+export const scanProcesses = (): Promise<void> | undefined => processTable.scan?.();
+
 /** Who the process `pid` is, or null when there is none. */
 export function identityOf(pid: number): ProcessIdentity | null {
   const view = processTable.view(pid);
@@ -17,7 +20,7 @@ export function stateOf(identity: ProcessIdentity): ProcessState {
   if (!isOfThisBoot(identity)) return 'gone';
   // Every stop ends with a scan, and a stopped tree cannot grow. So only an empty tree needs another.
   const known = knownMembers(identity);
-  const members = known.length > 0 ? known : membersOf(identity);
+  const members = known.length > 0 ? known : membersOf(identity, processTable.recent?.());
   if (members.length === 0) return 'gone';
   return members.some(isStopped) && !members.some(isAwake) ? 'paused' : 'running';
 }

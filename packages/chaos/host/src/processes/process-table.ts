@@ -12,6 +12,12 @@ export interface KernelView {
 
 /** The processes of this machine, as it tells of them. */
 export interface ProcessTable {
+  /** Present where a look at all processes is slow. Its result answers the calls that follow at once, so none of them blocks. */
+  scan?(): Promise<void>;
+  /** All processes as they were a moment ago, for a caller that polls. Undefined where no scan is that recent. */
+  recent?(): readonly KernelView[] | undefined;
+  /** The next look at all processes must be newer than the last `scan`. */
+  forget?(): void;
   /** Null when there is none. One that has ended is there until its parent has taken note. */
   view(pid: number): KernelView | null;
   /** Every process, other users' too. Some milliseconds: not for what is asked all the time. */
@@ -20,6 +26,8 @@ export interface ProcessTable {
   pids?(): readonly number[];
   /** The name of a process's program, and that of the file that it runs, which may differ; none when it is gone. */
   namesOf(pid: number): readonly string[];
+  /** Its arguments, with spaces between. Empty when it is gone, and where a system shows none of its variables. */
+  commandLineOf(pid: number): string;
   /** A variable that it was started with; undefined when it has none, or is another user's. */
   variableOf(pid: number, variable: string): string | undefined;
   /** Every process of this user with this variable. */

@@ -1,7 +1,7 @@
 import type { CommandSpecification, ProcessIdentity, ProcessState } from '@qflow/core';
 import { until } from '../child/until.ts';
 import { hostClock } from '../machine/clock.ts';
-import { isAnyStopped, isOfThisBoot, membersOf, stateOf } from './identity.ts';
+import { isAnyStopped, isOfThisBoot, membersOf, scanProcesses, stateOf } from './identity.ts';
 import type { KernelView } from './process-table.ts';
 import { processTable } from './process-tables/of-this-machine.ts';
 import { knownMembers } from './process-tree.ts';
@@ -23,11 +23,30 @@ export class ProcessStuck extends Error {
  * to another by now.
  */
 export function signal(identity: ProcessIdentity, name: ProcessSignal | StopSignal): boolean {
+  const steps = stepsOf(identity, name);
+  let step = steps.next();
+  for (; !step.done; step = steps.next()) processTable.forget?.();
+  return step.value;
+}
+
+/** As `signal`, but it awaits each scan that would block. With /proc, it has sent the signal when it returns. */
+export async function signalSoon(identity: ProcessIdentity, name: ProcessSignal | StopSignal): Promise<boolean> {
+  const steps = stepsOf(identity, name);
+  let step = steps.next();
+  for (; !step.done; step = steps.next()) if (processTable.scan) await processTable.scan();
+  return step.value;
+}
+
+/** They yield before each scan. */
+type Steps = Generator<void, boolean>;
+
+function* stepsOf(identity: ProcessIdentity, name: ProcessSignal | StopSignal): Steps {
   if (identity.reach === undefined) return signalKnown(identity, name);
-  if (name === 'SIGSTOP') return stopTree(identity);
+  if (name === 'SIGSTOP') return yield* stopTree(identity);
   // Stopped first, so that no process forks or loses its parent between the scan and the kill.
-  const exists = name === 'SIGKILL' ? stopTree(identity) : membersOf(identity).length > 0;
-  return exists && signalKnown(identity, name);
+  if (name === 'SIGKILL') return (yield* stopTree(identity)) && signalKnown(identity, name);
+  yield;
+  return membersOf(identity).length > 0 && signalKnown(identity, name);
 }
 
 /** Signals the members of the last scan, within microseconds. A stopped tree has no others. */
@@ -38,12 +57,13 @@ export function signalKnown(identity: ProcessIdentity, name: ProcessSignal | Sto
 }
 
 /** Scans until no new member turns up, since a process may fork just before it stops. */
-function stopTree(identity: ProcessIdentity): boolean {
+function* stopTree(identity: ProcessIdentity): Steps {
   const stopped = new Set<number>();
   let next = isOfThisBoot(identity) ? knownMembers(identity) : [];
   do {
     sendAll(next, 'SIGSTOP');
     for (const { pid } of next) stopped.add(pid);
+    yield;
     next = membersOf(identity).filter(({ pid }) => !stopped.has(pid));
   } while (next.length > 0);
   return stopped.size > 0;
@@ -87,11 +107,19 @@ const reapedWithinMs = 3_000;
 /** Waits a while for zombies to go. A server that checks the pid in its lock file, as PostgreSQL does, takes a zombie for alive. */
 export async function untilReaped(ended: readonly Pick<ProcessIdentity, 'pid' | 'startTime'>[]): Promise<void> {
   const isListed = (): boolean => ended.some(({ pid, startTime }) => processTable.view(pid)?.startTime === startTime);
-  await until(hostClock, () => !isListed(), { withinMs: reapedWithinMs, everyMs });
+  await untilScanned(() => !isListed(), reapedWithinMs);
+}
+
+function untilScanned(holds: () => boolean, withinMs: number): Promise<boolean> {
+  async function holdsNow(): Promise<boolean> {
+    await scanProcesses();
+    return holds();
+  }
+  return until(hostClock, holdsNow, { withinMs, everyMs });
 }
 
 async function untilSeen(holds: () => boolean, identity: ProcessIdentity, wanted: string, withinMs: number) {
-  if (!(await until(hostClock, holds, { withinMs, everyMs }))) throw new ProcessStuck(identity, wanted, withinMs);
+  if (!(await untilScanned(holds, withinMs))) throw new ProcessStuck(identity, wanted, withinMs);
 }
 
 /** The kernel tells nobody when a process stops; asking costs some 20 µs. */

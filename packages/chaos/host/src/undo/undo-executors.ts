@@ -2,7 +2,7 @@ import type { Lift, ProcessIdentity, Undo } from '@qflow/core';
 import { restoreMemory } from '../machine/memory-limit.ts';
 import { restoreOpenFiles } from '../machine/open-files.ts';
 import { type Launch, launchAgain } from '../processes/launch.ts';
-import { resume, signal, untilState } from '../processes/signals.ts';
+import { resume, signalSoon, untilState } from '../processes/signals.ts';
 import { liftFromFile } from './harm-file.ts';
 import { isIdentity } from './run-records.ts';
 
@@ -88,7 +88,7 @@ export async function undoProcess(wanted: Undo): Promise<boolean> {
 }
 
 async function end(process: ProcessIdentity): Promise<boolean> {
-  const sent = signal(process, 'SIGKILL');
+  const sent = await signalSoon(process, 'SIGKILL');
   if (sent) {
     await untilState(process, ['gone'], withinMs);
   }

@@ -1,4 +1,13 @@
-import { findLeftovers, hasEnded, type Leftover, programOf, recover, stateDirectory, stateOf } from '@qflow/host';
+import {
+  findLeftovers,
+  hasEnded,
+  type Leftover,
+  programOf,
+  recover,
+  scanProcesses,
+  stateDirectory,
+  stateOf,
+} from '@qflow/host';
 import type { Io } from '../terminal/io.ts';
 
 /** What undoing a leftover came to. */
@@ -70,6 +79,7 @@ async function undoOne(leftover: Leftover, force: boolean): Promise<Outcome> {
 /** What keeps a new run from starting, or nothing. The record of a run that has ended by itself is verified and removed. */
 export async function leftoversOf(io: Pick<Io, 'environment'>): Promise<readonly Leftover[]> {
   const blocking: Leftover[] = [];
+  await scanProcesses();
   for (const leftover of findLeftovers(stateDirectory(io.environment)).leftovers) {
     const isGone = hasEnded(leftover) && (await undoOne(leftover, false)).isClean;
     if (!isGone) blocking.push(leftover);

@@ -1,6 +1,5 @@
-import { readFileSync } from 'node:fs';
 import { hasAdapterOption, SETTINGS_VARIABLE } from '@qflow/adapters';
-import { processTable } from '@qflow/host';
+import { processTable, scanProcesses } from '@qflow/host';
 
 /** A runner that has started without the adapter. */
 export interface DroppedAdapter {
@@ -19,8 +18,9 @@ const RUNNERS = {
   PYTHONPATH: /^\S+ (?:-\S+ )*(?:\S*\/)?(pytest|unittest|(?:manage\.py|django|django-admin) test)(?= |$)/,
 };
 
-/** Looks among the descendants of this process. Only Linux shows their command lines. */
-export function findDroppedAdapter(): DroppedAdapter | undefined {
+/** Looks among the descendants of this process. */
+export async function findDroppedAdapter(): Promise<DroppedAdapter | undefined> {
+  await scanProcesses();
   const all = processTable.all();
   const below = (pid: number): readonly number[] =>
     all.filter(({ parent }) => parent === pid).flatMap((child) => [child.pid, ...below(child.pid)]);
@@ -29,25 +29,18 @@ export function findDroppedAdapter(): DroppedAdapter | undefined {
 
 function droppedIn(pid: number): DroppedAdapter | undefined {
   const names = processTable.namesOf(pid);
-  const isPython = names.some((name) => /^python[\d.]*$/.test(name));
+  const isPython = names.some((name) => /^python[\d.]*$/i.test(name));
   if (!isPython && !names.includes('node')) return undefined;
   const variable = isPython ? 'PYTHONPATH' : 'NODE_OPTIONS';
-  const line = commandLineOf(pid);
+  const line = processTable.commandLineOf(pid);
   const match = RUNNERS[variable].exec(line);
-  if (match === null) return undefined;
+  // On macOS, a title may hide a part of the variables from `ps`.
+  if (match === null || (process.platform === 'darwin' && line.startsWith('node ('))) return undefined;
   const value = processTable.variableOf(pid, variable) ?? '';
   const found = { runner: match[1] ?? match[2] ?? 'node --test', variable, value } as const;
   const hasSettings = processTable.variableOf(pid, SETTINGS_VARIABLE) !== undefined;
   // A process that has just ended shows no variables either.
-  if (commandLineOf(pid) !== line) return undefined;
+  if (processTable.commandLineOf(pid) !== line) return undefined;
   if (!hasSettings) return { cause: 'variables-dropped', ...found };
   return hasAdapterOption(value) ? undefined : { cause: 'variable-replaced', ...found };
-}
-
-function commandLineOf(pid: number): string {
-  try {
-    return readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ');
-  } catch {
-    return '';
-  }
 }

@@ -1,5 +1,15 @@
 import type { ProcessIdentity } from '@qflow/core';
-import { membersOf, resume, signal, signalKnown, stateOf, untilReaped, untilState } from '@qflow/host';
+import {
+  membersOf,
+  resume,
+  scanProcesses,
+  signal,
+  signalKnown,
+  signalSoon,
+  stateOf,
+  untilReaped,
+  untilState,
+} from '@qflow/host';
 import type { Instance } from '../runtime.ts';
 import { stopTree } from './stop.ts';
 
@@ -19,8 +29,10 @@ export function processInstance(identity: ProcessIdentity): Instance {
       // A scan for descendants takes milliseconds. The other victims of the same fault get their turn to stop before it.
       if (name === 'SIGKILL' || name === 'SIGSTOP') await Promise.resolve(signalKnown(identity, 'SIGSTOP'));
       const ends = name === 'SIGKILL' || name === 'SIGTERM';
+      const scanning = ends && scanProcesses();
+      if (scanning) await scanning;
       if (ends) ended = [...ended, ...membersOf(identity)];
-      const isSent = signal(identity, name);
+      const isSent = await signalSoon(identity, name);
       isEndRequested ||= isSent && ends;
       return isSent;
     },

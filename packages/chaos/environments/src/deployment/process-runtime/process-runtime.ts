@@ -9,7 +9,8 @@ import {
   type ProcessExit,
   processesMarked,
   type SpawnedProcess,
-  signal,
+  scanProcesses,
+  signalSoon,
   spawnProcess,
   stateOf,
   tagFor,
@@ -58,17 +59,20 @@ export const processRuntime: OpenRuntime = ({ mark, size }) => {
     async killAll() {
       const nodes = [...living];
       await Promise.all(nodes.map((node) => node.signal('SIGKILL')));
+      await scanProcesses();
       const others = processesMarked(mark).map(processInstance);
       await Promise.all(others.map((other) => other.signal('SIGKILL')));
       await Promise.all([...nodes, ...others].map((one) => one.until('gone')));
     },
 
-    leftovers: async () =>
-      processesMarked(mark).map((identity) => ({
+    async leftovers() {
+      await scanProcesses();
+      return processesMarked(mark).map((identity) => ({
         kind: 'process',
         what: `process ${identity.pid} of the cluster is ${stateOf(identity)}`,
         remedy: `kill -KILL ${identity.pid}`,
-      })),
+      }));
+    },
   };
 };
 
@@ -116,10 +120,14 @@ async function exitOfTree(instance: Instance, first: SpawnedProcess, isJob = fal
   const isOwnExit = !instance.isEndRequested();
   const isDaemon = isOwnExit && exit.exitCode === 0 && !isJob;
   // Orphaned workers would make a crashed server look alive.
-  if (isOwnExit && !isDaemon) signal(instance.identity, 'SIGKILL');
+  if (isOwnExit && !isDaemon) await signalSoon(instance.identity, 'SIGKILL');
   // Twice, since one scan can fall between the two forks of a daemon.
-  const isGone = (): boolean => instance.state() === 'gone' && instance.state() === 'gone';
-  if (isGone()) return exit;
-  while (!isGone()) await sleep(pollMs);
+  async function looksGone(): Promise<boolean> {
+    await scanProcesses();
+    return instance.state() === 'gone';
+  }
+  const isGone = async (): Promise<boolean> => (await looksGone()) && looksGone();
+  if (await isGone()) return exit;
+  while (!(await isGone())) await sleep(pollMs);
   return isDaemon ? { exitCode: null, signal: null } : exit;
 }

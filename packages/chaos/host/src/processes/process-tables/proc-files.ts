@@ -9,6 +9,7 @@ export const procFiles: ProcessTable = {
   pids: () => pids(),
   // Node.js 24 calls itself "MainThread".
   namesOf: (pid) => [contents(`${pid}/comm`)?.trimEnd(), fileRunBy(pid)].filter((name) => name !== undefined),
+  commandLineOf: (pid) => contents(`${pid}/cmdline`)?.replaceAll('\0', ' ').trimEnd() ?? '',
   variableOf,
   allWith: (variable) =>
     pids().flatMap((pid) => {

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { identityOf } from '../../processes/identity.ts';
+import { identityOf, scanProcesses } from '../../processes/identity.ts';
 import { processesMarked } from '../../processes/marked-processes.ts';
 import { markOf } from '../../processes/marks.ts';
 import { unfinishedIds } from '../journal-lines.ts';
@@ -39,6 +39,7 @@ export async function openGuard({ runId, directory, state }: GuardOptions): Prom
   async function close(): Promise<void> {
     try {
       await lines?.close();
+      await scanProcesses();
       await Promise.all(
         processesMarked(watched.mark).map((process) => undoProcess({ undo: 'processes.end', process })),
       );

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Command, ProcessIdentity, ProgramExit } from '@qflow/core';
 import { endOfOutput } from '../../processes/last-words.ts';
-import { signal } from '../../processes/signals.ts';
+import { signalSoon } from '../../processes/signals.ts';
 import { type ProcessExit, type SpawnRequest, spawnProcess } from '../../processes/spawned-process.ts';
 import { credentialsIn } from '../../secrets/credentials.ts';
 import { maskOf } from '../../secrets/mask.ts';
@@ -52,9 +52,9 @@ export async function exitWithin(
   timeoutMs: number,
   stop?: AbortSignal,
 ): Promise<ProgramExit> {
-  const kill = () => identity !== null && signal(identity, 'SIGKILL');
+  const kill = () => identity !== null && signalSoon(identity, 'SIGKILL');
   stop?.addEventListener('abort', kill);
-  if (stop?.aborted) kill();
+  if (stop?.aborted) await kill();
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<null>((resolve) => {
     timer = setTimeout(resolve, timeoutMs, null);
@@ -62,7 +62,7 @@ export async function exitWithin(
   const exit = await Promise.race([exited, late]);
   clearTimeout(timer);
   stop?.removeEventListener('abort', kill);
-  if (exit === null || stop !== undefined) kill();
+  if (exit === null || stop !== undefined) await kill();
   return exit ?? { code: null, summary: `timed out after ${timeoutMs} ms` };
 }
 

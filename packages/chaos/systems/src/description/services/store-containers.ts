@@ -114,8 +114,8 @@ async function openContainer(service: PresetService, place: NodePlace, commands:
     const creation = [
       ...['--interactive', `--label=${OWNER_LABEL}=${name}`, `--label=${ROLE_LABEL}=store`, ...platformFlagOf(image)],
       ...[`--user=${user}`, '--cap-drop=ALL', '--log-driver=none', '--no-healthcheck', volumeAt(dirname(data))],
-      // A replica set of MongoDB tells this name to its clients.
-      '--hostname=localhost',
+      // A replica set of MongoDB tells this name to its clients, and refuses "localhost".
+      '--hostname=127.0.0.1',
       ...variables.map(([variable, value]) => `--env=${variable}=${value}`),
       ...[...flags, '--entrypoint=sh', image.name, '-c', 'cd "$0" && exec "$@"', directory, executable, ...words],
     ];
