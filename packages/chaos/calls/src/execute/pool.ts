@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { type CaseRun, messageOf } from '@qflow/core';
+import { usableMemoryBytes } from '@qflow/host';
 import type { Application } from '@qflow/systems';
 import { CaseLog } from '../harness/case-log.ts';
 import { Worker } from '../sandbox/tests/worker.ts';
@@ -10,7 +11,7 @@ const HEARTBEAT_MS = 1_000;
 
 /** A worker waits for a part of its time, so one more than the cores keeps them busy. @param testBytes the memory of one test process */
 export function workersOfMachine(testBytes: number): number {
-  const fitting = Math.floor(process.availableMemory() / (STORES_BYTES + 2 * testBytes));
+  const fitting = Math.floor(usableMemoryBytes() / (STORES_BYTES + 2 * testBytes));
   return Math.max(1, Math.min(availableParallelism() + 1, fitting));
 }
 

@@ -174,8 +174,8 @@ export class TestRun {
     if (performance.now() - this.#heardAtMs > this.#idleMs) this.#stopping.abort('idle');
     if (this.#follower.isLate?.()) this.#stopping.abort('late');
     const isBeforeFirstTest = this.#checkpoints === undefined && !this.#hasEndedTest && this.#running === undefined;
-    const dropped = isBeforeFirstTest && findDroppedAdapter();
-    if (dropped) this.#stopping.abort(new Error(describeDropped(dropped)));
+    if (isBeforeFirstTest)
+      void findDroppedAdapter().then((dropped) => dropped && this.#stopping.abort(new Error(describeDropped(dropped))));
   }
 
   #resume(): void {
