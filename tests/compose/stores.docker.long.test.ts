@@ -70,7 +70,7 @@ test('a container gives its roles to the store, and a reused one keeps its rows'
   const folder = join(import.meta.dirname, 'own-tests/reused-container');
   const variables = { TESTCONTAINERS_RYUK_DISABLED: 'true' };
 
-  const ran = await copyOf({ folder, command: ['node', '--test'], modules, stores: 'postgres', variables }).run(
+  const ran = await copyOf({ folder, command: ['node', '--test', 'notes.cjs'], modules, stores: 'postgres', variables }).run(
     'races',
   );
 

@@ -49,8 +49,11 @@ export function storeVariables(given: Variables, stores: readonly OwnStore[]) {
   return new Map([...usual.reverse(), ...named]);
 }
 
-/** The role of `psql` and `createdb`, where their arguments name none. */
-export function defaultRoleOf(given: Variables): string | undefined {
+/** The logins of `psql` and `createdb`, where their arguments name no role. */
+export const defaultLoginsOf = (given: Variables, stores: readonly OwnStore[]) =>
+  stores.filter(({ protocol }) => protocol === 'postgres').map(({ name }) => ({ store: name, user: defaultRoleOf(given) }));
+
+function defaultRoleOf(given: Variables): string | undefined {
   try {
     return given.PGUSER || userInfo().username;
   } catch {

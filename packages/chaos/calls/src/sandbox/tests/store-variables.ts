@@ -1,4 +1,4 @@
-import { defaultRoleOf, storeVariables, variablesInFiles, variablesOfClients } from '@qflow/adapters';
+import { defaultLoginsOf, storeVariables, variablesInFiles, variablesOfClients } from '@qflow/adapters';
 import type { OwnStores } from './stores.ts';
 
 type Variables = Readonly<Record<string, string>>;
@@ -13,8 +13,7 @@ export async function prepareStoreVariables(stores: OwnStores, directory: string
     await stores.login({ store: store.name, user, database });
     variables[name] = url;
   }
-  const postgres = stores.addresses.find(({ protocol }) => protocol === 'postgres');
-  if (postgres !== undefined) await stores.login({ store: postgres.name, user: defaultRoleOf(given) });
+  for (const login of defaultLoginsOf(given, stores.addresses)) await stores.login(login);
   return variables;
 }
 
