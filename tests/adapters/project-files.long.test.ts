@@ -18,7 +18,7 @@ const outputsIn = (out: string): readonly string[] =>
     .map((name) => join(out, name));
 
 test("a URL after a line of spaces in .env names the run's store", async () => {
-  const check = 'test "$DIRECT_URL" = "postgresql://postgres@127.0.0.1:$PGPORT/shop_dev" && npm test';
+  const check = 'test "$DIRECT_URL" = "postgresql://dev@127.0.0.1:$PGPORT/shop_dev" && npm test';
   const { cwd, run } = await cardsWith('sh', '-c', check);
   writeFileSync(join(cwd, '.env'), 'DEBUG=1\n  \nDIRECT_URL=postgresql://dev@db.invalid/shop_dev\n');
 

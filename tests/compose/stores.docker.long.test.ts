@@ -70,9 +70,13 @@ test('a container gives its roles to the store, and a reused one keeps its rows'
   const folder = join(import.meta.dirname, 'own-tests/reused-container');
   const variables = { TESTCONTAINERS_RYUK_DISABLED: 'true' };
 
-  const ran = await copyOf({ folder, command: ['node', '--test', 'notes.cjs'], modules, stores: 'postgres', variables }).run(
-    'races',
-  );
+  const ran = await copyOf({
+    folder,
+    command: ['node', '--test', 'notes.cjs'],
+    modules,
+    stores: 'postgres',
+    variables,
+  }).run('races');
 
   expect(ran, ran.said).toMatchObject({ status: 0, tests: { passed: 3, failed: [] }, failedInWorkers: [] });
   expect(ran.endpoints).toEqual({ 'POST /views': 'passed' });

@@ -51,7 +51,9 @@ export function storeVariables(given: Variables, stores: readonly OwnStore[]) {
 
 /** The logins of `psql` and `createdb`, where their arguments name no role. */
 export const defaultLoginsOf = (given: Variables, stores: readonly OwnStore[]) =>
-  stores.filter(({ protocol }) => protocol === 'postgres').map(({ name }) => ({ store: name, user: defaultRoleOf(given) }));
+  stores
+    .filter(({ protocol }) => protocol === 'postgres')
+    .map(({ name }) => ({ store: name, user: defaultRoleOf(given) }));
 
 function defaultRoleOf(given: Variables): string | undefined {
   try {
