@@ -180,8 +180,8 @@ export class TestRun {
     if (performance.now() - this.#heardAtMs > this.#idleMs) this.#stopping.abort('idle');
     if (this.#follower.isLate?.()) this.#stopping.abort('late');
     const isBeforeFirstTest = this.#checkpoints === undefined && !this.#hasEndedTest && this.#running === undefined;
-    const dropped = isBeforeFirstTest && findDroppedAdapter();
-    if (dropped) this.#stopping.abort(new Error(describeDropped(dropped)));
+    if (isBeforeFirstTest)
+      void findDroppedAdapter().then((dropped) => dropped && this.#stopping.abort(new Error(describeDropped(dropped))));
   }
 
   #resume(): void {
@@ -199,10 +199,11 @@ export class TestRun {
     const follower = this.#follower;
     const { run, log } = server.instruments;
     return {
-      begin: (message, pid) => {
+      begin: async (message, pid) => {
         if (this.#pause !== undefined && pid !== this.#running?.pid) throw new Error(IN_PARALLEL);
         this.#running = { test: follower.nameOf?.(message.test) ?? message.test, pid };
         follower.on?.begin?.(message, pid);
+        await stores.applyRowSecurity();
       },
       end: (message, pid) => {
         this.#running = undefined;
@@ -229,7 +230,10 @@ export class TestRun {
       mark: ({ store }) =>
         this.#checkpoints!.mark(store, this.#running !== undefined && this.#running.test !== this.#lastPaused),
       restore: (message) => this.#checkpoints!.restore(message),
-      request: (message, pid) => ({ pauses: this.#pause === undefined && this.#onRequest(message, pid) }),
+      request: async (message, pid) => {
+        if (this.#pause === undefined) await stores.applyRowSecurity();
+        return { pauses: this.#pause === undefined && this.#onRequest(message, pid) };
+      },
       response: async (message, pid) => {
         const announced = this.#open.get(`${pid} ${message.context}`);
         this.#open.delete(`${pid} ${message.context}`);
