@@ -3,7 +3,7 @@ import { statSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
-import { HEADERS, RESET_PATH, TEST_CODE } from '@qflow/adapters';
+import { HEADERS, QUEUES, RESET_PATH, TEST_CODE } from '@qflow/adapters';
 import { expect, onTestFinished, test } from 'vitest';
 import { covered, type Setup } from './covered.ts';
 
@@ -99,6 +99,7 @@ export function runnerCompliance(name: string, setupOf: SetupOf, count = 1): voi
         only: [],
         namedFunctions: [],
         testCode: TEST_CODE.source,
+        queues: QUEUES,
       };
 
       const { status, said } = await application.start(tests).ended;

@@ -85,6 +85,8 @@ export interface TestSettings {
   readonly namedFunctions: readonly string[];
   /** `TEST_CODE`, as text. */
   readonly testCode: string;
+  /** `QUEUES`, for Python. */
+  readonly queues: Readonly<Record<string, object>>;
   /** Holds `Chosen` as JSON, which then takes the place of `only`. A variable would be too small for it. */
   readonly chosenFile?: string | undefined;
   /** No test pauses, and all calls of the tests pass the proxies. */
@@ -125,6 +127,10 @@ export const HEADERS = {
   idle: 'x-qflow-idle',
   /** On a request to a pause with `hasDjango`: it runs as another active user. 0 is the newest. Where there is none, the user stays. */
   user: 'x-qflow-user',
+  /** On the call of a task: the id of its message, which each delivery of that message has. */
+  message: 'x-qflow-message',
+  /** On the response to it: its queue would deliver the message again. */
+  comesAgain: 'x-qflow-comes-again',
 } as const;
 
 /** This `context` lets a pause with `hasDjango` serve a request, although its test has sent none. */
@@ -164,8 +170,10 @@ export const CALL_KINDS = ['handler', 'procedure', 'graphql', 'task', 'command',
 export interface Call {
   readonly kind: (typeof CALL_KINDS)[number];
   readonly name: string;
-  /** Its queue may deliver it again. */
+  /** Its queue delivers it again after a crash of the worker. */
   readonly isRedelivered?: boolean | undefined;
+  /** The adapter knows the settings of its queue. So no delivery follows an exception whose response lacks `comesAgain`. */
+  readonly hasKnownQueue?: boolean | undefined;
   /** The body of a test calls this function itself, so it may be guessed to be an entry. */
   readonly isOfBody?: boolean | undefined;
   /** Where another test can make this call too: see `CALL_PATH`. */

@@ -11,4 +11,5 @@ export {
   serverVariables,
   stacksFileBeside,
 } from './launch/variables.ts';
+export { type Condition, QUEUES, type Queue, type Signal } from './queues.ts';
 export { type TestedLibrary, testedLibraries } from './tested.ts';

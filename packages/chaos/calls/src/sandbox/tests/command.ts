@@ -6,6 +6,7 @@ import {
   CoverageLog,
   claimsFolderOf,
   prepareScripts,
+  QUEUES,
   storeVariables,
   TEST_CODE,
   type TestSettings,
@@ -71,6 +72,7 @@ export async function runTests(
       servicePorts,
       namedFunctions: tests!.entries.map(lastPartOf),
       testCode: TEST_CODE.source,
+      queues: QUEUES,
     },
   };
   const environment = {

@@ -38,6 +38,7 @@ const callSchema = z.object({
   kind: z.enum(CALL_KINDS),
   name,
   isRedelivered: optional(z.boolean()),
+  hasKnownQueue: optional(z.boolean()),
   isOfBody: optional(z.boolean()),
   address: optional(name),
   code: optional(name),
