@@ -86,6 +86,7 @@ const PYTHON: readonly Row[] = [
   ['huey', '3.6', 'huey'],
   ['dramatiq', '2.2', 'dramatiq'],
   ['rq', '3.1', 'rq'],
+  ['django-tasks', '0.12', 'django_tasks'],
   ['cachelib', '', 'cachelib'],
   ['mock', '', 'mock'],
   ['responses', '0.26', 'responses'],

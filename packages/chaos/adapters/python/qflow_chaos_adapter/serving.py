@@ -35,6 +35,8 @@ class Served:
         self.route: Route | None = None
         # The place of its user among the others, where it is not to run as the one who has logged in.
         self.other_user: int | None = None
+        # Of a task. Each delivery of its message has the same.
+        self.message_id = ""
         # Each step learns whether the request has succeeded.
         self.last_steps: list[Callable[[bool], object]] = []
         self.last_steps_in_loop: list[Callable[[bool], object]] = []

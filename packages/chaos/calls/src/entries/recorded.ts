@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { HEADERS } from '@qflow/adapters';
 import type { Json } from '@qflow/checkers';
 import { excerptOf } from '@qflow/host/secrets';
@@ -7,14 +8,21 @@ import { excerptOfInvocation, type Invocation } from '../model/invocation.ts';
 import { partsOf } from '../races/varied-text.ts';
 import { type HttpRequest, type HttpResponse, jsonIn } from '../recording/message.ts';
 import { replay } from '../recording/replay.ts';
+import { asMessage, comesAgain, untilSettled } from './deliveries.ts';
 import { httpStatus } from './http.ts';
 import { hasNewToken } from './tokens.ts';
 
 /** A larger body is an upload. */
 const MOST_VARIED_BYTES = 16_384;
 
+/** A task gets its retries too. */
+export async function sendRecorded(instruments: Instruments, request: HttpRequest, lane = 0) {
+  const message = asMessage(request);
+  return (await untilSettled(() => sendOnce(instruments, message, lane))).end;
+}
+
 /** The second lane goes to the second server, where there is one. */
-export async function sendRecorded({ run, application, requester }: Instruments, request: HttpRequest, lane = 0) {
+async function sendOnce({ run, application, requester }: Instruments, request: HttpRequest, lane = 0) {
   const { servers, timeoutMs } = requester;
   const response = await replay(run, application, servers[lane % servers.length]!, request, timeoutMs);
   if (typeof response === 'string')
@@ -49,11 +57,29 @@ export function recordedEntry(
     const varied = { method, url: path, headers: { ...headers, ...length }, body: Buffer.from(content, 'latin1') };
     return recordedEntry(instruments, { original: entry, ...given }, varied, accepts);
   }
+  // Each lane has a message of its own, and its repeat is a second delivery of that one.
+  const messageIds = new WeakMap<State, readonly string[]>();
+  function messageIn(state: State, lane: number) {
+    if (!messageIds.has(state)) messageIds.set(state, [randomUUID(), randomUUID()]);
+    return asMessage(request, messageIds.get(state)![lane]);
+  }
+  /** Of its first run, which has no race and no fault. A job may put itself off between its steps. */
+  let usualDeliveries: number | undefined;
+  async function deliver(message: HttpRequest, lane: number, retries: boolean) {
+    const most = retries ? undefined : usualDeliveries;
+    const { end, deliveries } = await untilSettled(() => sendOnce(instruments, message, lane), most);
+    usualDeliveries ??= deliveries;
+    return end;
+  }
+  function isDropped(response: HttpResponse | undefined): boolean {
+    const mayComeAgain = response === undefined ? request.isRedelivered : comesAgain(response);
+    return request.hasKnownQueue === true && !mayComeAgain;
+  }
   const entry: Entry = {
     ...given,
     input: canVary ? { text: `${url}\n${body.toString('latin1')}`, entryWith } : undefined,
-    async invoke(state, lane) {
-      const { response, ...end } = await sendRecorded(instruments, request, lane);
+    async invoke(state, lane, { retries } = { retries: true }) {
+      const { response, ...end } = await deliver(messageIn(state, lane), lane, retries);
       const outcome = response && accepts(response) ? 'accepted' : 'unknown';
       const more = response && outcome === 'accepted' && onAccepted?.(response, state);
       return {
@@ -63,6 +89,8 @@ export function recordedEntry(
         request: excerpt,
         response: given.lacksResponse ? endOfCall(response) : response ? excerptOf(response) : 'no response',
         raised: response && given.lacksResponse ? raisedIn(response) : undefined,
+        comesAgain: comesAgain(response),
+        isDropped: outcome !== 'accepted' && isDropped(response),
         hasToken: response && outcome === 'accepted' && hasNewToken(response, request),
         hasFailedAfterwards: response?.headers[HEADERS.lateError] !== undefined,
         ...end,

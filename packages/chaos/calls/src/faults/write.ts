@@ -43,7 +43,7 @@ export async function faultWrite(
   if (reply.meaning === 'timeout') return attempt([{ rule: 'hang', subject: point.dependency, sender: 'request' }]);
   const alarms = await (reply.outcome === 'accepted'
     ? afterSuccess(context, execution, point)
-    : afterFailure(context, execution, reply, steps, isBrief));
+    : afterFailure(reply.isDropped ? withoutRetries(context) : context, execution, reply, steps, isBrief));
   if (alarms === undefined) return faultWrite(context, point, fault, false);
   if (
     reply.outcome === 'accepted' &&
@@ -59,6 +59,12 @@ export async function faultWrite(
   return attempt(endless.length > 0 ? endless : alarms);
 }
 
+/** A queue that delivers a task again after a crash may still give it up after an exception. */
+const withoutRetries = (context: FaultContext): FaultContext => ({
+  ...context,
+  model: { ...context.model, isRetried: false },
+});
+
 /** Waits for the work that follows, too. Null: the call was not made. */
 export async function sendWithFault(
   context: Context,
@@ -67,8 +73,9 @@ export async function sendWithFault(
   fault: CallFault,
 ): Promise<Reply | null> {
   const untilConsumed = watchConsumers(context);
-  const reply = await inject(context, point, fault, execution.send);
-  if (reply === null) return null;
+  const first = await inject(context, point, fault, execution.sendWithoutRetries);
+  if (first === null) return null;
+  const reply = first.comesAgain ? await execution.send() : first;
   await untilConsumed();
   await execution.rest();
   if (point.isOfJob && !point.isPoll) await context.recorder.rest(WAITS.job.backoffMs, 'job');
@@ -138,7 +145,9 @@ async function afterFailure(
   // A client that retries has no need of a clean state in between.
   const alarms = model.isRetried && reply.outcome !== 'refused' ? [] : await verifier.untilRight(judge, isBrief);
   const [first] = alarms;
-  if (first?.rule === 'half-done' && (await isHealedByRetry(context, execution, first)))
+  // Nobody sends the arguments of a dropped task again. One without any finds its work in its next run.
+  const mayBeRetried = !(reply.isDropped && reply.entry.bringsWork);
+  if (first?.rule === 'half-done' && mayBeRetried && (await isHealedByRetry(context, execution, first)))
     return [
       { ...minorAlarm('retry', { missing: [], extra: storedIn(first.left) }, WITHOUT_REQUEST), effect: first.effect },
     ];
@@ -154,7 +163,7 @@ async function afterFailure(
   const ofRetry = isSafe ? await retry(context, execution, isUntouched, steps) : [];
   if (ofRetry.some(({ rule }) => !onlyWarns(rule)))
     return ofRetry.map((alarm) => (alarm.rule === 'stuck-retry' && first ? { ...alarm, leftover: first } : alarm));
-  const isFinished = isSafe && ofRetry.every(isMinor);
+  const isFinished = mayBeRetried && isSafe && ofRetry.every(isMinor);
   if (!isFinished && first !== undefined && withPaymentFailing(first) !== first) return [withPaymentFailing(first)];
   const warnings = [...alarms, ...ofRetry];
   if (blamesCaller(reply))

@@ -13,8 +13,12 @@ export interface Entry {
   readonly effect: 'read' | 'write' | 'delete';
   /** The state in which it succeeds. */
   readonly origin: Origin;
-  /** A second invocation in one state is an exact repeat. @param lane its place among the entries of its scenario */
-  invoke(state: State, lane: number): Promise<Reply>;
+  /**
+   * A second invocation in one state is an exact repeat.
+   * @param lane its place among the entries of its scenario
+   * @param options without `retries`, a task gets only as many deliveries as an undisturbed run needs
+   */
+  invoke(state: State, lane: number, options?: { readonly retries: boolean }): Promise<Reply>;
   /** The entry whose jobs it shares, since it only varies or reads that one. */
   readonly original?: Entry | undefined;
   /** The last entry that its origin invokes. This one may work only while the job of that one waits. */
@@ -71,6 +75,10 @@ export interface Reply extends Status {
   readonly response: string;
   /** The class of the exception of a task, a command or a function. */
   readonly raised?: string | undefined;
+  /** Of a task: its queue will deliver it again. The next invocation is that retry. */
+  readonly comesAgain?: boolean;
+  /** Of a task: it has failed, and its queue is known to give it up. */
+  readonly isDropped?: boolean;
   /** The response hands out a token or a cookie. */
   readonly hasToken?: boolean | undefined;
   /** The application has raised an error after it had sent this response. Only the adapter of a test can tell. */

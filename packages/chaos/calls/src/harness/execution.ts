@@ -72,11 +72,17 @@ export class Execution {
     return new Execution(this.#instruments, this.#scenario, state, this.#hasReads).fromNow();
   }
 
-  readonly send = async (lane = 0): Promise<Reply> => {
-    const reply = await this.#instruments.requester.send(() => this.#scenario.entries[lane]!.invoke(this.#state, lane));
+  readonly send = (lane = 0): Promise<Reply> => this.#send(lane, true);
+
+  /** For a race or a fault, which the retries of a task must outlast. Where the reply `comesAgain`, `send` has to follow. */
+  readonly sendWithoutRetries = (lane = 0): Promise<Reply> => this.#send(lane, false);
+
+  async #send(lane: number, retries: boolean): Promise<Reply> {
+    const entry = this.#scenario.entries[lane]!;
+    const reply = await this.#instruments.requester.send(() => entry.invoke(this.#state, lane, { retries }));
     this.replies[lane] = reply;
     return reply;
-  };
+  }
 
   /** Invokes an entry, and waits for its work. */
   async complete(lane = 0, isPlain = false): Promise<Reply> {

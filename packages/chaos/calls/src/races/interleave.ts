@@ -9,6 +9,7 @@ import { WAITS } from '../trace/waits.ts';
 import { type Hold, writtenBy } from './holds.ts';
 import type { MidJob } from './mid-job.ts';
 import type { Orders } from './orders.ts';
+import { retryAfterRace } from './retries.ts';
 
 /** So many more calls of one shape than usual are attempts at a lock. */
 const SPINS = 3;
@@ -37,7 +38,9 @@ export async function interleave(
   const { recorder, sampler } = context;
   const [{ entries, calls }, { held, point, action }] = [orders, hold];
   const other = held === 0 ? 1 : 0;
-  const { request: first, isTrapped } = await sendIntoTrap(context, point, action, () => execution.send(held));
+  const { request: first, isTrapped } = await sendIntoTrap(context, point, action, () =>
+    execution.sendWithoutRetries(held),
+  );
   if (!isTrapped) return null;
   if (entries[other]!.follows) await first;
   const stored = async () => sampler.linesOf(await execution.observeStores());
@@ -47,7 +50,7 @@ export async function interleave(
   const heldAt = recorder.trace.length;
   const hasResponded = execution.replies[held] !== undefined;
 
-  const both = Promise.all([first, execution.send(other)]);
+  const both = Promise.all([first, execution.sendWithoutRetries(other)]);
   both.catch(() => undefined);
   const wait = await untilEndedOrWaiting(context, execution, orders, hold, heldAt);
   const midJob = isMidJob ? { atHold, atRelease: await stored() } : undefined;
@@ -94,6 +97,7 @@ export async function interleave(
     ...stepsOf(releasedAt),
     ...(hasResponded ? [] : [heldResponse]),
     ...(wait === undefined ? [] : [otherResponse]),
+    ...(await retryAfterRace(context, execution)),
   ];
   return { steps, wait, midJob };
 }

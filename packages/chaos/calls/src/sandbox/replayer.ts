@@ -91,10 +91,10 @@ export class Replayer {
       ...original,
       original,
       follows: true,
-      invoke: async (state, lane) => {
+      invoke: async (state, lane, options) => {
         const made = this.#responses.get(state);
         const request = made ? withNewIds(exchange.invocation, ids, idsIn(made)) : exchange.invocation;
-        return { ...(await this.#make(exchange, exchange, request).invoke(state, lane)), entry: follower };
+        return { ...(await this.#make(exchange, exchange, request).invoke(state, lane, options)), entry: follower };
       },
     };
     return follower;

@@ -9,10 +9,11 @@ from urllib.parse import unquote
 from ..serving import Response
 from . import queues, surroundings
 from .offer import response_to_error
+from .queues import rq
 
 
 def send(address: str, body: bytes | None) -> Response:
-    module, _, path = unquote(address).partition(":")
+    module, path, *retries = unquote(address).split(":")
     try:
         callee: Any = import_module(module)
         for name in path.split("."):
@@ -21,8 +22,9 @@ def send(address: str, body: bytes | None) -> Response:
         fields = json.loads(body or b"{}")
         if inspect.iscoroutinefunction(function):
             return _send_async(function, fields)
+        task = rq.entry_of(callee, int(*retries)) if retries else queues.entry_of_task(callee)
         with surroundings.entered(None, commits=False):
-            function(**fields)
+            (task and task.repeat or function)(**fields)
     except (Exception, SystemExit) as error:
         return response_to_error("task", error)
     return Response(200, [], b"")

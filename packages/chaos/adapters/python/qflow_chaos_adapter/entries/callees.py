@@ -3,15 +3,17 @@
 import inspect
 import sys
 from functools import cache
-from types import FunctionType, MethodType, ModuleType
+from types import BuiltinFunctionType, FunctionType, MethodType, ModuleType
 from typing import Any
 
 from .. import run
 from . import commands, functions_run, queues, views
+from .definitions import definition_of
 from .files import file_of, is_of_project
 from .offer import Entry, offered, offered_async
 
 _NAMED = frozenset(run.settings["namedFunctions"])
+_MOCKS = ("unittest.mock", "mock.mock")
 _VIEW = Entry("handler", "view")
 
 
@@ -19,18 +21,38 @@ def stand_in_for(callee: Any, caller: str, is_awaited: bool) -> Any:
     """Returns the callee itself unless it may be an entry. `caller` names the function that makes the call."""
     if run.test is None or run.is_fork:
         return callee
-    kind = type(callee)
-    if kind is not FunctionType and kind is not MethodType:
-        task = queues.task_of(callee)
-        return callee if task is None else _stand_in(callee, task, is_awaited)
-    function = callee.__func__ if kind is MethodType else callee
+    function = callee.__func__ if type(callee) is MethodType else callee
     if type(function) is not FunctionType:
-        return callee
-    entry = queues.task_run_by(callee) or _entry_of(callee, function, caller)
+        entry = _entry_of_object(callee, caller)
+        return callee if entry is None else _stand_in(callee, entry, is_awaited)
+    definition = _definition_of(function)
+    owner = callee.__self__ if callee is not function else None
+    entry = queues.task_run_by(callee, definition) or _entry_of(definition, owner, caller)
     may_be_view = views.may_be_view(callee)
     if entry is None and not may_be_view:
         return callee
     return _stand_in(callee, entry, is_awaited or inspect.iscoroutinefunction(function), may_be_view)
+
+
+def _definition_of(function: FunctionType) -> FunctionType:
+    """The wrapper of a decorator without `wraps` is local to that decorator."""
+    is_local = "<locals>" in function.__qualname__
+    return (is_local and definition_of(function, queues.function_of)) or function
+
+
+def _entry_of_object(callee: Any, caller: str) -> Entry | None:
+    """For a task, for the object that another decorator has returned, and for an object with its own `__call__`."""
+    if queue := queues.queue_of(callee):
+        # A task of Huey only enqueues, and one of Dramatiq has its own hook.
+        return queues.entry_of_task(callee) if queue == "celery" else None
+    kind = type(callee)
+    if issubclass(kind, type | BuiltinFunctionType) or kind.__module__ in _MOCKS:
+        return None
+    if definition := definition_of(callee, queues.function_of):
+        is_task = "tasks" in definition.__module__.split(".")
+        return _entry_of(definition, None, caller, is_task)
+    method = inspect.getattr_static(kind, "__call__", None)
+    return _entry_of(_definition_of(method), callee, caller) if type(method) is FunctionType else None
 
 
 def _stand_in(callee: Any, entry: Entry | None, is_async: bool, may_be_view: bool = False) -> Any:
@@ -44,19 +66,19 @@ def _stand_in(callee: Any, entry: Entry | None, is_async: bool, may_be_view: boo
     return call
 
 
-def _entry_of(callee: Any, function: Any, caller: str) -> Entry | None:
+def _entry_of(function: Any, owner: Any, caller: str, is_task: bool = False) -> Entry | None:
+    """`owner` is the object of a method."""
     if not is_of_project(file_of(function.__module__)):
         return None
     inner = inspect.unwrap(function)
     if inspect.isgeneratorfunction(inner) or inspect.isasyncgenfunction(inner):
         return None
     name = f"{function.__module__}.{function.__qualname__}".replace(".<locals>", "")
-    is_method = callee is not function
+    is_method = owner is not None
     address = None if is_method else f"{function.__module__}:{function.__qualname__}"
-    owner = callee.__self__ if is_method else None
     if command := commands.command_of(function.__module__, owner):
         return Entry("command", command, address=address)
-    if not is_method and _serves_tasks(function):
+    if is_task or (not is_method and _serves_tasks(function)):
         return Entry("task", name, address=address)
 
     is_of_body = _is_body(caller) and not (is_method and _overrides_library(owner, function.__name__))
@@ -89,4 +111,5 @@ def _serves_tasks(function: Any) -> bool:
 @cache
 def _tasks_in(module: ModuleType) -> list[Any]:
     functions = [queues.function_of(value) for value in list(vars(module).values())]
-    return [one for one in functions if type(one) is FunctionType and one.__module__ == module.__name__]
+    definitions = [_definition_of(one) for one in functions if type(one) is FunctionType]
+    return [one for one in definitions if one.__module__ == module.__name__]

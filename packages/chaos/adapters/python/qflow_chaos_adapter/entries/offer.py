@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 
 from .. import hooks, pause, run, serving, tool
 from ..serving import Request, Response, Route, Sender
-from . import arguments, functions_run, surroundings, views
+from . import arguments, deliveries, functions_run, surroundings, views
 from .files import is_of_project
 
 # A test may call one function in a long loop.
@@ -30,6 +30,7 @@ class Entry(NamedTuple):
     name: str
     address: str | None = None
     is_redelivered: bool = False
+    has_known_queue: bool = False
     is_of_body: bool = False
     code: str | None = None
     # Cases call this in place of the callee.
@@ -60,6 +61,7 @@ class _Call:
             "kind": entry.kind,
             "name": entry.name,
             "isRedelivered": entry.is_redelivered,
+            "hasKnownQueue": entry.has_known_queue,
             "isOfBody": entry.is_of_body,
             "address": entry.address if is_portable else None,
             "code": entry.code,
@@ -82,7 +84,7 @@ class _Call:
         if isinstance(result, Awaitable):
             return Response(0, [], b"")
         # An eager task of Celery returns its exception.
-        if type(result).__name__ == "EagerResult" and result.failed():
+        if type(result).__name__ == "EagerResult" and result.state in ("FAILURE", "REJECTED"):
             return response_to_error(self._entry.kind, result.result)
         return Response(200, [], b"")
 
@@ -112,7 +114,11 @@ class _Call:
 
 
 def response_to_error(kind: str, error: BaseException) -> Response:
-    if isinstance(error, SystemExit) and not error.code:
+    if isinstance(error, deliveries.Unfinished):
+        headers = [("x-qflow-comes-again", "1")] if error.comes_again else []
+        return Response(409, headers, type(error.error).__name__.encode())
+    is_skipped = kind == "task" and deliveries.meaning_of(error) == "skipped"
+    if is_skipped or (isinstance(error, SystemExit) and not error.code):
         return Response(200, [], b"")
     status = views.status_of(error) if kind == "handler" else 409 if _is_meant(error) else 500
     if run.is_fork and status == 500:
@@ -121,7 +127,9 @@ def response_to_error(kind: str, error: BaseException) -> Response:
 
 
 def _is_meant(error: BaseException) -> bool:
-    """Whether a `raise` of the project has made it, as for a refusal."""
+    """Whether a `raise` of the project has made it, as for a refusal, or a lock or a limit of a queue."""
+    if deliveries.signal_of(error):
+        return True
     step = error.__traceback__
     while step is not None and step.tb_next is not None:
         step = step.tb_next

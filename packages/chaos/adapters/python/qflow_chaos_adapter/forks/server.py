@@ -39,6 +39,7 @@ def _handle(link: socket, sender_of: SenderOf) -> None:
         exceptions.follow()
     if place := request.headers.pop("x-qflow-user", None):
         served.other_user = int(place)
+    served.message_id = request.headers.pop("x-qflow-message", "")
     status, headers, body = _response_to(request, _sender_for(request, sender_of), served)
     exceptions.report_last()
     if served.route is not None:

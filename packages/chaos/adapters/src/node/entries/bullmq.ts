@@ -1,7 +1,10 @@
+import { HEADERS } from '../../contract.ts';
 import { onSource } from '../hooks/esm.ts';
+import { copyOf } from './arguments.ts';
 import { type Called, callPlainly } from './call-site.ts';
-import { offerWithoutResponse } from './functions.ts';
-import { offer } from './offer.ts';
+import { Message, outlastsCrash } from './deliveries.ts';
+import { failureOf, withoutResponse } from './functions.ts';
+import { type Offer, offer } from './offer.ts';
 import { workers } from './processors.ts';
 
 const MOST_WORKERS = 100;
@@ -23,13 +26,27 @@ export function callAdd(called: Called): unknown {
   const worker = queue.Job && workers.find(({ name, closing }) => name === queue.name && !closing);
   if (!worker) return callPlainly(called);
   const [name, data, options] = args;
-  function process(own: unknown) {
-    const job = new queue.Job(queue, name, own, options, 'qflow-chaos');
-    // Redis does not hold this job.
-    const ignore = async () => undefined;
-    return worker.processFn(Object.assign(job, { updateProgress: ignore, updateData: ignore, log: ignore }));
+  const call = {
+    kind: 'task',
+    name: `${queue.name}:${name}`,
+    isRedelivered: outlastsCrash(worker),
+    hasKnownQueue: true,
+  } as const;
+  function prepare(): ReturnType<Offer['prepare']> {
+    const [own, opts] = copyOf([data, { ...queue.jobsOpts, ...options }]);
+    const messages = new Map<string, Message>();
+    return async ({ headers }) => {
+      const id = String(headers[HEADERS.message]);
+      // A test that chooses the id may have stored it for the job.
+      const newJob = (stored: unknown) => new queue.Job(queue, name, stored, opts, opts.jobId ?? id);
+      if (!messages.has(id)) messages.set(id, new Message(worker, own, newJob));
+      return messages.get(id)!.deliver().catch(failureOf);
+    };
   }
-  const call = { kind: 'task', name: `${queue.name}:${name}`, isRedelivered: true } as const;
-  const offered = offerWithoutResponse(call, data, { callee: process, self: undefined, args: [data] });
-  return offer({ ...offered, mayWait: site.isAwaited, proceed: () => callPlainly(called) });
+  return offer({
+    ...withoutResponse(call, data),
+    prepare,
+    mayWait: site.isAwaited,
+    proceed: () => callPlainly(called),
+  });
 }

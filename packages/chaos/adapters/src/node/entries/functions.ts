@@ -5,11 +5,11 @@ import type { Internal } from '../hooks/wrap.ts';
 import { projectPath, settings } from '../tool/settings.ts';
 import { copyOf, isRow, jsonOf, namedArguments, ownCopyOf } from './arguments.ts';
 import { type Called, callPlainly, type Place } from './call-site.ts';
+import { comingAgain, meaningOf } from './deliveries.ts';
 import { reported } from './errors.ts';
-import { type Offer, type Outcome, offer, standingFor } from './offer.ts';
+import { type Offer, type Outcome, offer, RETURNS, standingFor } from './offer.ts';
 import { isProcessor } from './processors.ts';
 
-const RETURNS: Outcome = { status: 200 };
 const named = new Set(settings.tests.namedFunctions);
 
 /** Offers a call of the project's own code as a task or a function. */
@@ -24,38 +24,36 @@ export function callFunction(called: Called, { file, name: ownName }: Place): un
     : { kind: 'function', name, isOfBody: site.isOfBody };
   const shown = isTask ? args[0].data : namedArguments(callee, args);
   const mayWait = site.isAwaited || types.isAsyncFunction(callee);
-  return offer({ ...offerWithoutResponse(call, shown, called), mayWait, proceed: () => callPlainly(called) });
+  function prepare(): ReturnType<Offer['prepare']> {
+    const copies = copyOf(args);
+    return async () => {
+      try {
+        // A module or a service keeps its identity.
+        const self = isRow(called.self) ? await ownCopyOf(called.self) : called.self;
+        await callPlainly({ callee, self, args: await ownCopyOf(copies) });
+        return RETURNS;
+      } catch (error) {
+        return isTask && meaningOf(error) === 'later' ? comingAgain(error) : failureOf(error);
+      }
+    };
+  }
+  return offer({ ...withoutResponse(call, shown), prepare, mayWait, proceed: () => callPlainly(called) });
 }
 
-/** For a task or a function. @param repeated the call that cases make */
-export function offerWithoutResponse(
-  call: Call,
-  shown: unknown,
-  repeated: Pick<Called, 'callee' | 'self' | 'args'>,
-): Omit<Offer, 'proceed'> {
-  const outcomeOfError = (error: Internal): Outcome => ({
-    status: isMeant(error) ? 409 : 500,
-    body: String(error?.constructor?.name),
-  });
-  return {
-    ...standingFor(call, jsonOf(shown)),
-    outcomeOf: () => RETURNS,
-    outcomeOfError,
-    prepare() {
-      const args = copyOf(repeated.args);
-      return async () => {
-        try {
-          // A module or a service keeps its identity.
-          const self = isRow(repeated.self) ? await ownCopyOf(repeated.self) : repeated.self;
-          await callPlainly({ callee: repeated.callee, self, args: await ownCopyOf(args) });
-          return RETURNS;
-        } catch (error) {
-          return reported(error, outcomeOfError(error));
-        }
-      };
-    },
-  };
-}
+/** For a task or a function. */
+export const withoutResponse = (call: Call, shown: unknown): Omit<Offer, 'proceed' | 'prepare'> => ({
+  ...standingFor(call, jsonOf(shown)),
+  outcomeOf: () => RETURNS,
+  outcomeOfError,
+});
+
+/** For the call of a case. */
+export const failureOf = (error: unknown): Outcome => reported(error, outcomeOfError(error));
+
+const outcomeOfError = (error: Internal): Outcome => ({
+  status: isMeant(error) || meaningOf(error) ? 409 : 500,
+  body: String(error?.constructor?.name),
+});
 
 const isJob = (value: Internal): boolean => typeof value === 'object' && value !== null && 'data' in value;
 

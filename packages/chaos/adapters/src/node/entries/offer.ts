@@ -26,6 +26,7 @@ export interface Offer extends Announcement {
 }
 
 export const NO_ENTRY: Outcome = { status: 0 };
+export const RETURNS: Outcome = { status: 200 };
 
 const JSON_HEADERS = { host: 'localhost', 'content-type': 'application/json' };
 

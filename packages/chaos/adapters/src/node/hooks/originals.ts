@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 
 export const files: typeof fs = { ...fs };
-export const { setTimeout, clearTimeout } = globalThis;
+export const { setTimeout, clearTimeout, setImmediate } = globalThis;
 export const { nextTick } = process;
 export const kill = process.kill.bind(process);
 export const exit: (code: number) => never = Reflect.get(process, 'reallyExit').bind(process);
