@@ -78,11 +78,11 @@ const rq: Queue = {
   signals: [{ means: 'later', written: 'return Retry(max)', type: 'rq.job.Retry' }],
 };
 
-// huey/api.py, and huey/storage.py for `acks`.
+// huey/api.py. With `acks`, the message of a dead worker only goes to a queue of dead letters.
 const huey: Queue = {
   title: 'Huey',
   calledBy: 'use `immediate`, or `call_local`',
-  afterCrash: onlyWith('acks'),
+  afterCrash: NEVER,
   afterException: onlyWith('retries'),
   id: 'task.id',
   signals: [

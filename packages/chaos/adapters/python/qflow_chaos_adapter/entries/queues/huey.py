@@ -29,8 +29,7 @@ class _Message(Message):
 
 def entry_of(wrapper: Any, task: Any = None) -> Entry | None:
     """`task` has the options of one call."""
-    options = wrapper.huey.storage_kwargs
-    return entry_in("huey", wrapper.func, options.get, lambda own: _Message(task or wrapper.task_class(), own))
+    return entry_in("huey", wrapper.func, new_message=lambda own: _Message(task or wrapper.task_class(), own))
 
 
 def install(api: Any) -> None:
