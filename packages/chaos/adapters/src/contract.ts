@@ -129,6 +129,8 @@ export const HEADERS = {
   user: 'x-qflow-user',
   /** On the call of a task: the id of its message, which each delivery of that message has. */
   message: 'x-qflow-message',
+  /** On that call too, percent-encoded: a job of this name is a retry of the task, and is not told as `replaced`. */
+  retryJob: 'x-qflow-retry-job',
   /** On the response to it: its queue would deliver the message again. */
   comesAgain: 'x-qflow-comes-again',
 } as const;
