@@ -10,6 +10,7 @@ import { experimentsPage } from './experiments.ts';
 import { faultsPage } from './faults.ts';
 import { kindsPage } from './kinds.ts';
 import { libraryPage } from './library.ts';
+import { queuesPage } from './queues.ts';
 import { settingsPage } from './settings.ts';
 import { testedVersionsPage } from './tested-versions.ts';
 import { whatWorksWherePage } from './what-works-where.ts';
@@ -22,6 +23,7 @@ const pages = {
   'what-works-where': whatWorksWherePage,
   checks: checksPage,
   kinds: kindsPage,
+  queues: queuesPage,
   library: libraryPage,
   settings: settingsPage,
   'exit-codes': exitCodesPage,

@@ -77,6 +77,7 @@ _HOOKS = {
     "celery.app.base": "replacements.celery:report_tasks_by_name",
     "celery.canvas": "replacements.celery:report_workflows",
     "huey.api": "replacements.huey:install entries.queues.huey:install",
+    "dramatiq.brokers.stub": "replacements.dramatiq:install",
     "rq.queue": "replacements.rq:install",
     "_pytest.assertion.rewrite": "entries.call_sites:follow_pytest",
     "django.db.models.base": "rows:note_stored_fields",

@@ -37,6 +37,9 @@ class Served:
         self.other_user: int | None = None
         # Of a task. Each delivery of its message has the same.
         self.message_id = ""
+        # The job by which that task would put its work off.
+        self.retry_job = ""
+        self.has_enqueued_retry = False
         # Each step learns whether the request has succeeded.
         self.last_steps: list[Callable[[bool], object]] = []
         self.last_steps_in_loop: list[Callable[[bool], object]] = []

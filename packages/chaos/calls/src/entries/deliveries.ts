@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { HEADERS } from '@qflow/adapters';
+import type { Exchange } from '../model/exchange.ts';
 import type { Invocation } from '../model/invocation.ts';
 import type { HttpRequest, HttpResponse } from '../recording/message.ts';
 
@@ -12,6 +13,19 @@ export const asMessage = <Request extends HttpRequest & Partial<Invocation>>(
   id: string = randomUUID(),
 ): Request =>
   request.kind === 'task' ? { ...request, headers: { [HEADERS.message]: id, ...request.headers } } : request;
+
+/**
+ * A task may put its work off by enqueuing itself, as at a lock. One that does so in its plain run only plans its next round.
+ * @param changes those of that run
+ */
+export function withRetryJob<Request extends HttpRequest & Partial<Invocation>>(
+  request: Request,
+  changes: Exchange['changes'],
+): Request {
+  const { kind, name = '', headers } = request;
+  if (kind !== 'task' || changes.some(({ table }) => table === `job ${name}`)) return request;
+  return { ...request, headers: { ...headers, [HEADERS.retryJob]: encodeURIComponent(name) } };
+}
 
 export const comesAgain = (response: HttpResponse | undefined): boolean =>
   response?.headers[HEADERS.comesAgain] !== undefined;

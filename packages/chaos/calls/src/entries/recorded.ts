@@ -80,7 +80,7 @@ export function recordedEntry(
     input: canVary ? { text: `${url}\n${body.toString('latin1')}`, entryWith } : undefined,
     async invoke(state, lane, { retries } = { retries: true }) {
       const { response, ...end } = await deliver(messageIn(state, lane), lane, retries);
-      const outcome = response && accepts(response) ? 'accepted' : 'unknown';
+      const outcome = response && accepts(response) && !comesAgain(response) ? 'accepted' : 'unknown';
       const more = response && outcome === 'accepted' && onAccepted?.(response, state);
       return {
         ...more,

@@ -1,4 +1,5 @@
 import { groupsOf } from '../effects/facts.ts';
+import { withRetryJob } from '../entries/deliveries.ts';
 import { recordedEntry, sendRecorded } from '../entries/recorded.ts';
 import { redeliveryOf, routeOf } from '../entries/webhooks.ts';
 import type { Entry, Origin, Read, State, Written } from '../harness/entry.ts';
@@ -170,7 +171,7 @@ export class Replayer {
     const accepts = (response: HttpResponse) => acknowledges(usual, verdictOf(response));
     const polled = given.hasJobs && [exchange, ...exchanges].find((one) => one.ids && pollAfter(one, traffic));
     const poll = polled && pollAfter(polled, traffic);
-    return recordedEntry(instruments, given, request, accepts, (response, state) => {
+    return recordedEntry(instruments, given, withRetryJob(request, exchange.changes), accepts, (response, state) => {
       if (!this.#responses.has(state)) this.#responses.set(state, response);
       if (!poll || paths.isSkipped(poll)) return {};
       return { progress: () => sendRecorded(instruments, withNewIds(poll.invocation, polled.ids!, idsIn(response))) };

@@ -1,4 +1,4 @@
-"""One message, whose first delivery crashes, raises or gives a signal. The worker and its sender both read this file."""
+"""One message, whose first delivery crashes, raises or gives a signal. Its worker and its sender read this file."""
 
 import json
 import os

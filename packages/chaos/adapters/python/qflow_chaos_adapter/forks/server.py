@@ -25,7 +25,7 @@ def serve(listener: socket, sender_of: SenderOf, on_first_use: Callable[[], obje
 
 
 def _handle(link: socket, sender_of: SenderOf) -> None:
-    from urllib.parse import quote
+    from urllib.parse import quote, unquote
 
     request = http.receive(link)
     if request is None:
@@ -40,7 +40,10 @@ def _handle(link: socket, sender_of: SenderOf) -> None:
     if place := request.headers.pop("x-qflow-user", None):
         served.other_user = int(place)
     served.message_id = request.headers.pop("x-qflow-message", "")
+    served.retry_job = unquote(request.headers.pop("x-qflow-retry-job", ""))
     status, headers, body = _response_to(request, _sender_for(request, sender_of), served)
+    if served.has_enqueued_retry:
+        headers.append(("x-qflow-comes-again", "1"))
     exceptions.report_last()
     if served.route is not None:
         headers.append(("x-qflow-route", quote(dumps(served.route))))

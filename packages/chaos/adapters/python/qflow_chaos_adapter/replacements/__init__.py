@@ -9,6 +9,14 @@ def report(kind: str, name: str) -> None:
     tool.tell("replaced", kind=kind, name=name)
 
 
+def report_job(name: str) -> None:
+    served = serving.current.get()
+    if served is not None and served.retry_job == name:
+        served.has_enqueued_retry = True
+    else:
+        report("job", name)
+
+
 def report_once(kind: str, name: str) -> None:
     if serving.current.get() is not None and (kind, name) not in _reported:
         _reported.add((kind, name))

@@ -3,7 +3,7 @@
 from typing import Any
 
 from .. import hooks
-from . import report
+from . import report_job
 
 
 def report_tasks(module: Any) -> None:
@@ -32,5 +32,5 @@ def _pending(name: str, options: dict[str, Any]) -> Any:
     from celery.result import EagerResult
     from kombu import uuid
 
-    report("job", name)
+    report_job(name)
     return EagerResult(options.get("task_id") or uuid(), None, "PENDING")

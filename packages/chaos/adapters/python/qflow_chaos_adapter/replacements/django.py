@@ -1,7 +1,7 @@
 from typing import Any
 
 from .. import hooks
-from . import report, report_once
+from . import report, report_job, report_once
 
 
 def report_mail(locmem: Any) -> None:
@@ -28,11 +28,11 @@ def report_cache(locmem: Any) -> None:
 def report_immediate_tasks(module: Any) -> None:
     @hooks.wrap_in_forks(module.ImmediateBackend, "_execute_task")
     def skip(_original: Any, _backend: Any, result: Any) -> None:
-        report("job", result.task.module_path)
+        report_job(result.task.module_path)
 
 
 def report_dummy_tasks(module: Any) -> None:
     @hooks.wrap_in_forks(module.DummyBackend, "enqueue")
     def enqueue(original: Any, backend: Any, task: Any, *args: Any, **kwargs: Any) -> Any:
-        report("job", task.module_path)
+        report_job(task.module_path)
         return original(backend, task, *args, **kwargs)

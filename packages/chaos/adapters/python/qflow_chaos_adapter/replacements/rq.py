@@ -3,7 +3,7 @@
 from typing import Any
 
 from .. import hooks
-from . import report
+from . import report_job
 
 
 def install(module: Any) -> None:
@@ -11,5 +11,5 @@ def install(module: Any) -> None:
     def skip(original: Any, queue: Any, job: Any, *args: Any, **kwargs: Any) -> Any:
         if queue.is_async:
             return original(queue, job, *args, **kwargs)
-        report("job", job.func_name)
+        report_job(job.func_name)
         return job

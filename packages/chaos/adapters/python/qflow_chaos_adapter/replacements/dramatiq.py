@@ -1,0 +1,14 @@
+"""Only the stub is replaced. Any other broker keeps its messages in a store of the run, where the tool sees them."""
+
+from typing import Any
+
+from .. import hooks
+from . import report_job
+
+
+def install(stub: Any) -> None:
+    @hooks.wrap_in_forks(stub.StubBroker, "enqueue")
+    def skip(_original: Any, broker: Any, message: Any, **_options: Any) -> Any:
+        actor = broker.actors.get(message.actor_name)
+        report_job(f"{actor.fn.__module__}.{message.actor_name}" if actor else message.actor_name)
+        return message
