@@ -9,10 +9,10 @@ function wordsOf({ options, isDefault }: Condition): string {
   return isDefault ? `unless ${names} is 0` : `with ${names}`;
 }
 
-const listOf = ({ signals }: Queue, meaning: Signal['means']): string =>
+const listOf = ({ signals, afterException }: Queue, meaning: Signal['means']): string =>
   signals
     .filter(({ means }) => means === meaning)
-    .map(({ written, needs }) => code(written) + (needs ? ` with ${code(needs)}` : ''))
+    .map(({ written, needs }) => code(written) + (needs && !afterException.isDefault ? ` with ${code(needs)}` : ''))
     .join(', ');
 
 export const queuesPage = (): string =>
@@ -45,5 +45,6 @@ export const queuesPage = (): string =>
       '- **Refused:** the task fails on purpose, which counts like a 409. Its queue retries it as after any exception.',
       '- **Refused for good:** the same, without any retry.',
     ].join('\n'),
-    'A task may also put its work off by enqueuing itself. The tool takes that for "later", unless the task does so in a plain run too. This works for each queue in Python that keeps its jobs out of Redis during the tests, and for Celery and Huey with any broker.',
+    'A task may also put its work off by enqueuing itself. The tool takes that for "later", unless the task does so in a plain run too. It does not recognize such a copy in BullMQ, nor one that RQ or Dramatiq send to a real broker.',
+    "Huey's `lock_task` in Redis never expires by default. A fault can then leave it taken, so that each later run is refused, and that is a finding.",
   );
