@@ -35,6 +35,11 @@ class Served:
         self.route: Route | None = None
         # The place of its user among the others, where it is not to run as the one who has logged in.
         self.other_user: int | None = None
+        # Of a task. Each delivery of its message has the same.
+        self.message_id = ""
+        # The job by which that task would put its work off.
+        self.retry_job = ""
+        self.has_enqueued_retry = False
         # Each step learns whether the request has succeeded.
         self.last_steps: list[Callable[[bool], object]] = []
         self.last_steps_in_loop: list[Callable[[bool], object]] = []

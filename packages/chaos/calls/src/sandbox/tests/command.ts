@@ -7,6 +7,7 @@ import {
   claimsFolderOf,
   denyingPorts,
   prepareScripts,
+  QUEUES,
   TEST_CODE,
   type TestSettings,
 } from '@qflow/adapters';
@@ -67,6 +68,7 @@ export async function runTests(
       servicePorts,
       namedFunctions: tests!.entries.map(lastPartOf),
       testCode: TEST_CODE.source,
+      queues: QUEUES,
     },
   };
   const environment = {
