@@ -61,9 +61,16 @@ test.each([
   300_000,
 );
 
-test('without "outside", the provider is reached, and a warning names it', async () => {
+test('without "outside", the provider is not reached either', async () => {
   const { run, seen, provider } = await diallingShop();
   const { output } = await run({ target }, 'races/write');
+
+  expect([seen.connections, output]).toEqual([0, expect.stringContaining(`connects to ${provider}`)]);
+}, 300_000);
+
+test('with consent, the provider is reached, and a warning names it', async () => {
+  const { run, seen, provider } = await diallingShop();
+  const { output } = await run({ target: { ...target, allowOutsideCalls: true } }, 'races/write');
 
   expect(new Set(output.match(/(?<=connects to )[^,]+/g)), output).toEqual(new Set([provider]));
   expect(seen.connections).toBeGreaterThan(0);

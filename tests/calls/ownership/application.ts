@@ -21,6 +21,8 @@ export const notes = (services: object, env: object, keys: object = {}) =>
       services,
       env: { PORT: '{port}', UPLOADS: '{data}', DB: '{db}', ...env },
       traffic,
+      // Otherwise no forwarder would reach the store of others, and the proof of ownership would meet no test.
+      allowOutsideCalls: true,
       ...keys,
     },
     experiments: ['races'],
