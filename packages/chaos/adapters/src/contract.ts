@@ -191,6 +191,8 @@ export interface TestRequest {
   readonly route?: Route | undefined;
   /** The process has opened SQLite or another embedded database, and none of the run's databases. */
   readonly hasOnlySqlite?: boolean | undefined;
+  /** Without forks: the test has an open transaction that a pause would commit, and in whose place each request would get a connection. */
+  readonly sharesTransaction?: boolean | undefined;
   /** A pause would serve its cases from forks. */
   readonly forks: boolean;
   readonly call?: Call | undefined;
@@ -288,8 +290,11 @@ export interface Messages {
     readonly tellsIdle?: boolean | undefined;
     readonly hasDjango?: boolean | undefined;
   }): Nothing;
-  /** `transaction`: that of the test cannot be committed. `event-loop`: that of the application cannot run in a fork. */
-  decline(message: { readonly cause: 'transaction' | 'event-loop' | 'no-fork' }): Nothing;
+  /**
+   * `transaction`: that of the test cannot be committed. `hidden-transaction`: it hides where that of the application begins.
+   * `event-loop`: that of the application cannot run in a fork. While observing, it may come at any time before the `response`.
+   */
+  decline(message: { readonly cause: 'transaction' | 'hidden-transaction' | 'event-loop' | 'no-fork' }): Nothing;
   /** For a runner whose server is another process: the time of all pauses so far, with the present one. */
   clock(message: Nothing): { readonly pausedMs: number };
 

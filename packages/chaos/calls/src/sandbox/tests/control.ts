@@ -64,6 +64,7 @@ const schemas: { readonly [Name in keyof Messages]: z.ZodType<Message<Name>> } =
     body: optional(z.string()),
     route: optional(routeSchema),
     hasOnlySqlite: optional(z.boolean()),
+    sharesTransaction: optional(z.boolean()),
     forks: z.boolean(),
     call: optional(callSchema),
     mayBeStandIn: optional(z.boolean()),
@@ -82,7 +83,7 @@ const schemas: { readonly [Name in keyof Messages]: z.ZodType<Message<Name>> } =
     tellsIdle: optional(z.boolean()),
     hasDjango: optional(z.boolean()),
   }),
-  decline: z.object({ cause: z.enum(['transaction', 'event-loop', 'no-fork']) }),
+  decline: z.object({ cause: z.enum(['transaction', 'hidden-transaction', 'event-loop', 'no-fork']) }),
   clock: z.object({}),
   refused: z.object({
     kind: z.enum(['connection', 'datagram', 'process', 'file', 'sqlite']),

@@ -35,6 +35,7 @@ export interface Announced extends Sendable {
   readonly isShared: boolean;
   readonly forks: boolean;
   readonly hasOnlySqlite: boolean;
+  readonly sharesTransaction?: boolean | undefined;
   readonly pid: number;
 }
 
@@ -276,6 +277,7 @@ export class TestRun {
       invocation,
       route: message.route,
       hasOnlySqlite,
+      sharesTransaction: message.sharesTransaction,
       isWhole: message.body !== undefined,
       isShared: this.#running === undefined || this.#fixtures.length > 0,
       forks,
