@@ -29,6 +29,7 @@ import { hookMongodbMemoryServer } from './stores/mongodb-memory-server.ts';
 import { hookPgPool } from './stores/pg-pool.ts';
 import { hookPostgresJs } from './stores/postgres-js.ts';
 import { hookTestcontainers } from './stores/testcontainers.ts';
+import { hookTransactions } from './transactions/install.ts';
 import { LOADER_VARIABLE } from './variables.ts';
 
 /** @public main.ts requires it */
@@ -45,6 +46,7 @@ export function install(): void {
   hookPgPool();
   hookPostgresJs();
   hookTestcontainers();
+  hookTransactions();
 
   guardFiles();
   guardProcesses();

@@ -1,12 +1,15 @@
 import type { CallTap, RunClock } from '@qflow/core';
 import type { Statement } from '../trace/statement.ts';
 import { StatementTable } from './statements.ts';
+import { Uncommitted } from './uncommitted.ts';
 
 const READ_EVERY_MS = 100;
 
 /** Sorts the calls of a run by the times at which they have begun. No test waits for that, since the proxies keep the calls. */
 export class CallLog {
   readonly table = new StatementTable();
+  /** Its periods are the lists of `collectIn`. */
+  readonly uncommitted = new Uncommitted<Statement[] | undefined>();
   hasMissedTable = false;
   /** The proxies have dropped calls, since too many came between two readings. */
   hasGaps = false;
@@ -41,6 +44,7 @@ export class CallLog {
     for (const call of ended) {
       this.hasMissedTable ||= call.error === 'missing-table';
       const { calls } = this.#periods.findLast(({ fromNs }) => fromNs <= call.startNs) ?? {};
+      this.uncommitted.note(call, calls);
       const statement = calls && this.table.of(call);
       if (statement && !calls.includes(statement)) calls.push(statement);
     }

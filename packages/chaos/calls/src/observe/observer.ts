@@ -11,6 +11,7 @@ import type { Since } from '../harness/since.ts';
 import { isQuery } from '../model/endpoint-names.ts';
 import { fieldsOf, lacksResponse, steadyInputOf } from '../model/invocation.ts';
 import type { Observation, Outcome } from '../model/observation.ts';
+import type { Obstacle } from '../model/untested.ts';
 import { loginOf } from '../model/values.ts';
 import { jsonIn } from '../recording/message.ts';
 import type { Message } from '../sandbox/tests/control.ts';
@@ -18,6 +19,7 @@ import { MOST_READS } from '../sandbox/tests/pauses.ts';
 import { canBeSent } from '../sandbox/tests/probe.ts';
 import type { OwnStores } from '../sandbox/tests/stores.ts';
 import { type Announced, endpointOf, type Follower } from '../sandbox/tests/test-run.ts';
+import { declinedObstacle, UNSHARED_TRANSACTION } from '../sandbox/tests/wording.ts';
 import type { Statement } from '../trace/statement.ts';
 import { CallLog } from './call-log.ts';
 import { counted } from './wording.ts';
@@ -34,7 +36,12 @@ export interface ObservedTest {
   readonly calls: Statement[];
 }
 
-type Seen = Omit<Observation, 'statements' | 'carrier'> & { readonly calls: Statement[]; readonly pid: number };
+interface Seen extends Omit<Observation, 'statements' | 'carrier'> {
+  readonly calls: Statement[];
+  readonly pid: number;
+  /** Its adapter can run cases although its test has an open transaction. */
+  readonly mayBeInTransaction: boolean;
+}
 
 export const outcomeOf = ({ status, json }: Message<'response'>): Outcome => ({
   status,
@@ -63,6 +70,8 @@ export class Observer implements Follower {
   /** The stores after Django's migrations. */
   copy: DataCopy | undefined;
   peakBytes = 0;
+  /** A request has run in a transaction of its test, in whose place cases get connections of their own. */
+  hasSharedTransaction = false;
   readonly #instruments: Instruments;
   readonly #stores: OwnStores;
   readonly #since: Since | undefined;
@@ -71,7 +80,7 @@ export class Observer implements Follower {
   readonly #ofApplication = new Set<number>();
   #test: ObservedTest | undefined;
   #openFixtures = 0;
-  #open: { readonly announced: Announced; readonly calls: Statement[] } | undefined;
+  #open: { readonly announced: Announced; readonly calls: Statement[]; obstacle?: Obstacle } | undefined;
   #reads: { readonly test: string; readonly endpoint: string }[] = [];
   /** The endpoint of the last write of the present test, whose work may go on. */
   #lastWrite: string | undefined;
@@ -150,6 +159,10 @@ export class Observer implements Follower {
     return false;
   }
 
+  onDeclined(announced: Announced, message: Message<'decline'>): void {
+    if (announced === this.#open?.announced) this.#open.obstacle ??= declinedObstacle(message);
+  }
+
   async onResponse(announced: Announced, response: Message<'response'>): Promise<void> {
     if (announced === this.#open?.announced) this.#closeRequest(response);
     for (const code of response.functions ?? []) this.functionsOfEntries.add(code);
@@ -169,8 +182,10 @@ export class Observer implements Follower {
     const passed = [...this.tests].flatMap(([name, { outcome }]) => (outcome === 'passed' ? name : []));
     const carrierOf = (test: string): string | undefined =>
       this.tests.has(test) ? test : (passed.find((name) => name.startsWith(test)) ?? passed[0]);
-    return (own.length > 0 ? own : this.#seen).map(({ calls, pid, ...seen }) => ({
+    const uncommitted = this.calls.uncommitted.periods;
+    return (own.length > 0 ? own : this.#seen).map(({ calls, pid, mayBeInTransaction, ...seen }) => ({
       ...seen,
+      ...(uncommitted.has(calls) && !mayBeInTransaction && { isRepeatable: false, obstacle: UNSHARED_TRANSACTION }),
       carrier: carrierOf(seen.test),
       statements: this.calls.table.setOf(calls),
     }));
@@ -183,8 +198,8 @@ export class Observer implements Follower {
   /** @param response absent where the test has gone on without one */
   #closeRequest(response?: Message<'response'>): void {
     if (this.#open === undefined) return;
-    const { announced, calls } = this.#open;
-    const { test, key, invocation, isWhole, isShared, forks, pid } = announced;
+    const { announced, calls, obstacle } = this.#open;
+    const { test, key, invocation, isWhole, isShared, forks, sharesTransaction = false, pid } = announced;
     this.#open = undefined;
     this.#collectOutsideRequests();
     const route = announced.route ?? response?.route;
@@ -199,6 +214,7 @@ export class Observer implements Follower {
     const isRefused = (response?.status ?? 0) >= 400;
     const reads = this.#reads.filter((read) => read.test === test);
     const names = [routeOf(invocation.method, invocation.url), endpoint];
+    this.hasSharedTransaction ||= sharesTransaction;
     this.#seen.push({
       key,
       order: this.#seen.length,
@@ -220,10 +236,11 @@ export class Observer implements Follower {
       input: digestOf(steadyInputOf(invocation)),
       login: loginOf(invocation),
       reads: reads.map((read) => read.endpoint),
-      isRepeatable: canBeSent(announced),
-      obstacle: isWhole ? undefined : { cause: 'too-large' },
+      isRepeatable: canBeSent(announced) && obstacle === undefined,
+      obstacle: isWhole ? obstacle : { cause: 'too-large' },
       calls,
       pid,
+      mayBeInTransaction: forks || sharesTransaction,
     });
     // A guessed function may prove to be a set-up.
     if (isGuessed) {

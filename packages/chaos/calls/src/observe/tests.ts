@@ -1,12 +1,14 @@
 import { caseEvents, type ProgramExit, type TestsResult } from '@qflow/core';
+import { groupsOf } from '../effects/facts.ts';
 import type { Since } from '../harness/since.ts';
 import { lacksResponse } from '../model/invocation.ts';
-import type { Observation } from '../model/observation.ts';
+import { hasSucceeded, type Observation } from '../model/observation.ts';
 import { entriesAmong } from '../plan/entries.ts';
 import { type Given, TESTS_LOG } from '../sandbox/tests/command.ts';
 import { TestRun } from '../sandbox/tests/test-run.ts';
 import {
   MIGRATE_FIRST,
+  SHARED_TRANSACTION,
   WITHOUT_ADAPTER,
   WITHOUT_DATABASE,
   WITHOUT_REQUEST,
@@ -90,6 +92,7 @@ export async function observeTests(
   }
   refuseReplays(idleStoresOf(application.services, await trafficOf(run.cluster), observer.called), WITHOUT_DATABASE);
   if (observer.calls.hasGaps) log.leaveOut('some calls of the tests', 'they came faster than the tool could read them');
+  if (observer.hasSharedTransaction) log.leaveOut(SHARED_TRANSACTION.what, SHARED_TRANSACTION.why);
 
   const isSound = ({ carrier }: Observation): boolean => carrier === undefined || !failed.includes(carrier);
   return {
@@ -102,6 +105,20 @@ export async function observeTests(
     result,
     whyFailed: failure && `${failure}, so endpoints may be missing. ${advice}`,
   };
+}
+
+/** A line for each cause by which the set-up of the tests keeps write endpoints from any case. */
+export function warningsOfSetUp({ observations }: ObservedTests): readonly string[] {
+  const writes = observations.filter((one) => hasSucceeded(one) && !one.isGuessed && one.statements.summary !== '');
+  const causes = groupsOf(writes, ({ endpoint }) => endpoint).flatMap((same) => {
+    const { endpoint, obstacle } = same[0]!;
+    const isLost = obstacle?.cause === 'test-setup' && !same.some(({ isRepeatable }) => isRepeatable);
+    return isLost ? { endpoint, ...obstacle } : [];
+  });
+  return groupsOf(causes, ({ why }) => why).map((same) => {
+    const { why, fix } = same[0]!;
+    return `Warning: no case can run for ${someOf(same.map(({ endpoint }) => endpoint))}: ${why}. ${fix}`;
+  });
 }
 
 /** Quotes the first error of the project itself. */

@@ -1,12 +1,15 @@
-/** The files of the present stack, innermost first, without the adapter. */
-export function callers(depth = 12): string[] {
+/** The present stack, innermost first, without the adapter. */
+export function callSites(depth: number): NodeJS.CallSite[] {
   const { prepareStackTrace, stackTraceLimit } = Error;
   Error.stackTraceLimit = depth;
-  Error.prepareStackTrace = (_, sites) => sites.map((site) => site.getFileName());
-  const names: unknown = new Error().stack;
+  Error.prepareStackTrace = (_, sites) => sites;
+  const sites: unknown = new Error().stack;
   Object.assign(Error, { prepareStackTrace, stackTraceLimit });
   // V8 gives plain text while it formats another stack.
-  return Array.isArray(names) ? names.filter((name) => name && name !== __filename) : [];
+  return Array.isArray(sites) ? sites.filter((site) => site.getFileName() && site.getFileName() !== __filename) : [];
 }
+
+/** The files of that stack. `depth` counts the frames of the adapter too. */
+export const callers = (depth = 12): string[] => callSites(depth + 1).map((site) => site.getFileName()!);
 
 export const isOfProject = (file: string): boolean => !/^node:|\/node_modules\//.test(file);

@@ -15,6 +15,10 @@ const globals: PropertyDescriptorMap = {};
 export const isTestCode = (file: string): boolean =>
   isAbsolute(file) && !file.includes('/node_modules/') && TEST_CODE.test(projectPath(file));
 
+const pathOf = (name: string): string => (name.startsWith('file:') ? fileURLToPath(name) : name);
+
+export const fileOf = (site: NodeJS.CallSite): string => pathOf(site.getFileName()!);
+
 /** Rewritten code calls this function, also in the contexts of Jest. */
 export function withGlobal(name: string, value: unknown): void {
   globals[name] = { value, configurable: true, writable: true };
@@ -25,7 +29,7 @@ export function withGlobal(name: string, value: unknown): void {
 export function rewriteSources(patched: (source: string, file: string) => string): void {
   function rewritten(source: unknown, name: unknown): unknown {
     if (typeof source !== 'string' || typeof name !== 'string') return source;
-    const file = name.startsWith('file:') ? fileURLToPath(name) : name;
+    const file = pathOf(name);
     if (!isTestCode(file)) return patched(source, file);
     return Module.createRequire(__filename)(REWRITER).rewriteCalls(source, false);
   }

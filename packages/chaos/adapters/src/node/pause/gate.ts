@@ -5,6 +5,8 @@ import { position } from '../runners/progress.ts';
 import { checkVitest } from '../runners/vitest.ts';
 import { hasOpenedDatabase } from '../stores/connections.ts';
 import { tell } from '../tool/channel.ts';
+import { beforeInvocation } from '../transactions/pg.ts';
+import { openTransactions } from '../transactions/sharing.ts';
 import { type Application, addContext } from './applications.ts';
 import { unanswered } from './errors.ts';
 import { noteInMemory } from './memory.ts';
@@ -53,14 +55,16 @@ let pausing: Promise<void> | undefined;
 export function admit(arrival: Arrival, proceed: () => void): void {
   const { application, request, response, body } = arrival;
   noteInMemory('hasServed');
+  const served = { isOver: false };
   if (pausing === undefined && !isAnyUnderWay()) {
     const context = addContext(application, request);
     const { method = 'GET', originalUrl: url = request.url!, headers } = request;
     const route = arrival.route ?? application.routeOf?.(request);
-    if (announce({ method, url, headers, body, route }, context, false)) pauseAt(context);
+    const pauses = announce({ method, url, headers, body, route }, context, false);
+    beforeInvocation(served, false);
+    if (pauses) pauseAt(context);
     reportResponse(request, response, context);
   }
-  const served = { isOver: false };
   const finish = () => {
     served.isOver = true;
     open.delete(response);
@@ -83,6 +87,7 @@ export function admitCall(announcement: Announcement, application: Application, 
   // The guard lets a test repeat the calls of its set-up, and a function may be a part of that.
   if (pauses || call?.kind !== 'function') noteInMemory('hasServed');
   const served = { isOver: false };
+  beforeInvocation(served, call?.kind === 'function');
   const underWay: Map<object, string | undefined> = mayHoldRequest ? openCalls : open;
   underWay.set(served, position.test);
   const proceed = () =>
@@ -135,6 +140,7 @@ function announce(
     body: bytes && bytes.length <= MOST_BODY_BYTES ? bytes.toString('base64') : undefined,
     route,
     hasOnlySqlite: hasOpenedSqlite() && !hasOpenedDatabase(),
+    sharesTransaction: openTransactions.size > 0,
     forks: false,
     call,
     mayBeStandIn,

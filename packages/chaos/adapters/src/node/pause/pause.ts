@@ -4,7 +4,8 @@ import { putFilesBack } from '../guard/journal.ts';
 import { monotonicMs } from '../hooks/originals.ts';
 import { holdMocks } from '../mocks/registry.ts';
 import { watchRecovery } from '../stores/connections.ts';
-import { blockedMs, leave, runCases } from '../tool/channel.ts';
+import { blockedMs, leave, runCases, tell } from '../tool/channel.ts';
+import { endSharing, shareTransactions } from '../transactions/sharing.ts';
 import { CaseServer } from './case-server.ts';
 import { noteInMemory } from './memory.ts';
 import { state, undoCase } from './state.ts';
@@ -20,11 +21,12 @@ export async function pause(context: number): Promise<void> {
     undoCase();
     putFilesBack();
   }
+  // An earlier request may still write after its response.
+  await recovery();
+  if (!(await shareTransactions())) return void tell('decline', { cause: 'transaction' });
   const server = new CaseServer(context, () => rewind().then(holdMocks));
   await once(server.listen({ port: 0, host: '127.0.0.1', exclusive: true }), 'listening');
   const { port } = server.address() as AddressInfo;
-  // An earlier request may still write after its response.
-  await recovery();
 
   state.isPaused = true;
   noteInMemory('hasPaused');
@@ -36,6 +38,7 @@ export async function pause(context: number): Promise<void> {
     state.overheadMs -= monotonicMs() - casesFromMs;
     server.close().closeAllConnections();
     await rewind();
+    await endSharing();
   } finally {
     for (const signal of SIGNALS) process.off(signal, leave);
     state.isPaused = false;

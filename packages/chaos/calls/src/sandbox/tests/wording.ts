@@ -105,8 +105,17 @@ export const refusedPart = (refusal: Message<'refused'>): LeftOut =>
         why: `cases would repeat it, so it was ${refusal.kind === 'datagram' ? 'dropped' : 'refused'}`,
       };
 
+const COMMIT_IN_TESTS = 'let its test commit, and empty the tables after each test in place of the rollback';
+
 const declines = {
-  transaction: ['the open transaction of its test cannot be committed', 'Add a test that commits its data.'],
+  transaction: [
+    'the open transaction of its test cannot be committed',
+    `Run TRUNCATE and changes of the schema before that transaction, and leave no deferred constraint violated. Or ${COMMIT_IN_TESTS}.`,
+  ],
+  'hidden-transaction': [
+    'the transaction of its test hides whether it has one of its own',
+    `Let the application nest its transaction as a savepoint, or ${COMMIT_IN_TESTS}.`,
+  ],
   'event-loop': ['its event loop cannot run in a fork', "Run the tests on asyncio's own loop."],
   'no-fork': ['this system cannot fork the test process', 'Run the tests on Linux.'],
 } as const;
@@ -115,6 +124,17 @@ export function declinedObstacle({ cause }: Message<'decline'>): Obstacle {
   const [why, fix] = declines[cause];
   return { cause: 'test-setup', why, fix };
 }
+
+export const UNSHARED_TRANSACTION: Obstacle = {
+  cause: 'test-setup',
+  why: 'it runs inside a transaction of its test, which the tool can share only if the driver pg has begun it before the request',
+  fix: `Give the application a pool, ${COMMIT_IN_TESTS}.`,
+};
+
+export const SHARED_TRANSACTION: LeftOut = {
+  what: "the application's own pool",
+  why: 'the tests hand it their transaction, so each request of a case got a new connection, and its nested transactions became real ones',
+};
 
 const NOT_AGAIN: Obstacle = {
   cause: 'test-setup',

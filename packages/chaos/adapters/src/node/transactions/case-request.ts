@@ -1,0 +1,83 @@
+import type { Internal } from '../hooks/wrap.ts';
+import { type Served, serving } from '../pause/state.ts';
+import { OwnConnection } from './own-connection.ts';
+import type { TestTransaction } from './test-transaction.ts';
+
+interface Loan {
+  readonly ofTest: TestTransaction;
+  readonly connection: OwnConnection;
+  client?: Internal;
+  users: number;
+}
+
+const requests = new WeakMap<Served, CaseRequest>();
+
+/** The request of a case that the present code serves. */
+export function caseRequest(): CaseRequest | undefined {
+  const served = serving.getStore();
+  if (!served?.isOfCase) return undefined;
+  if (!requests.has(served)) requests.set(served, new CaseRequest());
+  return requests.get(served);
+}
+
+/** All that one request of a case has in place of the connections of its test. */
+export class CaseRequest {
+  /** Stands for the open transaction that the adapter has begun for it. */
+  transaction: object | undefined;
+  /** The clients on which it has an open transaction, also those of a pool. */
+  readonly clientsInTransaction = new Set<unknown>();
+  readonly #connections = new Map<TestTransaction, OwnConnection>();
+  /** In place of the connections of a pool. */
+  readonly #loans: Loan[] = [];
+
+  hasUsed(ofTest: TestTransaction): boolean {
+    return this.#connections.has(ofTest);
+  }
+
+  connectionFor(ofTest: TestTransaction): OwnConnection {
+    if (!this.hasUsed(ofTest)) this.#connections.set(ofTest, this.#connect(ofTest));
+    return this.#connections.get(ofTest)!;
+  }
+
+  /** Gives a client of pg. With a pool of one connection, an application may send even its savepoints through the pool. */
+  borrow(ofTest: TestTransaction): Internal {
+    const loans = this.#loans.filter((one) => one.ofTest === ofTest);
+    let loan = loans.find(({ connection, users }) => connection.isInSavepoint || users === 0);
+    if (loan === undefined) {
+      loan = { ofTest, connection: this.#connect(ofTest), users: 0 };
+      this.#loans.push(loan);
+    }
+    loan.users += 1;
+    loan.client = loan.connection.client;
+    return loan.client;
+  }
+
+  /** False: it has not borrowed this client. */
+  giveBack(client: Internal): boolean {
+    const loan = this.#loans.find((one) => one.client === client);
+    if (loan !== undefined) loan.users -= 1;
+    return loan !== undefined;
+  }
+
+  /** Runs the work in one transaction on each of its connections, unless it has an open one. */
+  async inTransaction(ofTest: readonly TestTransaction[], work: () => unknown): Promise<unknown> {
+    if (this.clientsInTransaction.size > 0) return work();
+    const sendToAll = (sql: string) => Promise.all(ofTest.map((one) => this.connectionFor(one).query(sql)));
+    this.transaction = {};
+    try {
+      await sendToAll('BEGIN');
+      const result = await work();
+      await sendToAll('COMMIT');
+      return result;
+    } catch (error) {
+      await sendToAll('ROLLBACK').catch(() => undefined);
+      throw error;
+    } finally {
+      this.transaction = undefined;
+    }
+  }
+
+  #connect(ofTest: TestTransaction): OwnConnection {
+    return new OwnConnection(ofTest, (hasBegun) => (this.transaction = hasBegun ? {} : undefined));
+  }
+}
