@@ -10,7 +10,7 @@ import { asAdvice } from '../harness/internal-error.ts';
 import { Since } from '../harness/since.ts';
 import { namesFunction } from '../model/named-functions.ts';
 import { hasSucceeded } from '../model/observation.ts';
-import { type ObservedTests, observeTests, someOf } from '../observe/tests.ts';
+import { type ObservedTests, observeTests, someOf, warningsOfSetUp } from '../observe/tests.ts';
 import { counted, describeObserved } from '../observe/wording.ts';
 import { affectedAmong, Filter } from '../plan/filter.ts';
 import type { Preview } from '../plan/forecast.ts';
@@ -113,6 +113,7 @@ async function observe(
   const writing = observations.filter(({ isRead, statements }) => !isRead && statements.summary !== '');
   const endpoints = new Set(writing.map(({ endpoint }) => endpoint));
   run.tell?.(describeObserved(tests, instruments.recorder.nowMs - beganMs, endpoints.size));
+  for (const warning of warningsOfSetUp(observed)) run.tell?.(warning);
 
   const rounds = new Rounds(pool, observed, given, (line) => run.tell?.(line));
   const { whyNotTwo } = application.hosting.deployments!;
