@@ -234,6 +234,10 @@ type Nothing = Record<string, never>;
  * connection, the run is over: the process undoes its changes to files, ends its forks, and exits.
  */
 export interface Messages {
+  /** A runner has come as far as the choice of its tests. If none runs afterwards, none has matched its filter. */
+  selecting(message: { readonly runner: string }): Nothing;
+  /** Python goes on without the adapter, which could not be loaded. */
+  unloaded(message: { readonly version: string; readonly error?: string | undefined }): Nothing;
   /** Before the set-up of a test. The name is the same in each run, and has no absolute path. */
   begin(message: { readonly test: string; readonly file: string }): Nothing;
   /** After its clean-up. A failed set-up of a group, or a file that does not load, ends under that name without a `begin`. */
@@ -292,9 +296,12 @@ export interface Messages {
   }): Nothing;
   /**
    * `transaction`: that of the test cannot be committed. `hidden-transaction`: it hides where that of the application begins.
-   * `event-loop`: that of the application cannot run in a fork. While observing, it may come at any time before the `response`.
+   * `other-task`: a task in the background keeps one open. `event-loop`: that of the application cannot run in a fork.
+   * While observing, it may come at any time before the `response`.
    */
-  decline(message: { readonly cause: 'transaction' | 'hidden-transaction' | 'event-loop' | 'no-fork' }): Nothing;
+  decline(message: {
+    readonly cause: 'transaction' | 'hidden-transaction' | 'other-task' | 'event-loop' | 'no-fork';
+  }): Nothing;
   /** For a runner whose server is another process: the time of all pauses so far, with the present one. */
   clock(message: Nothing): { readonly pausedMs: number };
 

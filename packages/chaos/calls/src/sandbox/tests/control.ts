@@ -44,6 +44,8 @@ const callSchema = z.object({
 });
 
 const schemas: { readonly [Name in keyof Messages]: z.ZodType<Message<Name>> } = {
+  selecting: z.object({ runner: name }),
+  unloaded: z.object({ version: name, error: optional(firstLine) }),
   begin: z.object({ test: name, file: name }),
   end: z.object({ test: name, outcome: z.enum(['passed', 'failed', 'skipped']), error: optional(firstLine) }),
   share: z.object({ fixture: optional(name) }),
@@ -83,7 +85,7 @@ const schemas: { readonly [Name in keyof Messages]: z.ZodType<Message<Name>> } =
     tellsIdle: optional(z.boolean()),
     hasDjango: optional(z.boolean()),
   }),
-  decline: z.object({ cause: z.enum(['transaction', 'hidden-transaction', 'event-loop', 'no-fork']) }),
+  decline: z.object({ cause: z.enum(['transaction', 'hidden-transaction', 'other-task', 'event-loop', 'no-fork']) }),
   clock: z.object({}),
   refused: z.object({
     kind: z.enum(['connection', 'datagram', 'process', 'file', 'sqlite']),

@@ -9,7 +9,7 @@ import { type Handlers, type Message, openControl } from './control.ts';
 import { findDroppedAdapter } from './dropped-adapter.ts';
 import type { PausedServer } from './server.ts';
 import type { Checkpoints, OwnStores } from './stores.ts';
-import { describeDropped, describeEmbedded, describeStop, IN_PARALLEL } from './wording.ts';
+import { describeDropped, describeEmbedded, describeStop, IN_PARALLEL, whySwapped } from './wording.ts';
 
 const TICK_MS = 200;
 const UNDO_MS = 1_000;
@@ -47,7 +47,7 @@ export function endpointOf({ invocation, route }: Pick<Sendable, 'invocation' | 
   return new EndpointNames().of(invocation, [], route && `${method} ${route.template}`)();
 }
 
-type Told = 'begin' | 'end' | 'share' | 'login' | 'migrated';
+type Told = 'begin' | 'end' | 'share' | 'login' | 'migrated' | 'selecting' | 'unloaded' | 'swapped';
 
 /** Hears of the events of one run, and decides on its pauses. */
 export interface Follower extends Pick<Handlers, 'dial' | 'write'> {
@@ -194,6 +194,8 @@ export class TestRun {
     const follower = this.#follower;
     const { run, log } = server.instruments;
     return {
+      selecting: (message, pid) => void follower.on?.selecting?.(message, pid),
+      unloaded: (message, pid) => void follower.on?.unloaded?.(message, pid),
       begin: async (message, pid) => {
         if (this.#pause !== undefined && pid !== this.#running?.pid) throw new Error(IN_PARALLEL);
         this.#running = { test: follower.nameOf?.(message.test) ?? message.test, pid };
@@ -247,8 +249,9 @@ export class TestRun {
       replaced: server.onReplaced,
       error: server.onError,
       pglite: (_, pid) => void this.#pidsWithPglite.add(pid),
-      swapped: ({ store }) => {
-        const why = `it ignores FOR UPDATE, so this run gives the tests ${stores.addresses.find(({ name }) => name === store)?.protocol}`;
+      swapped: ({ store }, pid) => {
+        follower.on?.swapped?.({ store }, pid);
+        const why = whySwapped(stores.addresses.find(({ name }) => name === store)!.protocol);
         log.leaveOut('SQLite', why);
         if (this.#checkpoints === undefined) run.tell?.(`The tests use SQLite; ${why}.`, 'detail');
       },
