@@ -9,7 +9,7 @@ import { shop } from './shop.ts';
 vi.setConfig({ testTimeout: 600_000 });
 
 const NODE_TEST = 'node --test test/cards.spec.js';
-const MOCHA = 'mocha test/cards.spec.js';
+const MOCHA = 'mocha --timeout 30000 test/cards.spec.js';
 
 /** @param setUp an export of rollback/test/set-ups.js */
 async function run(setUp: string, command = NODE_TEST, packages: PackageSet = 'rollback') {
@@ -50,7 +50,8 @@ test.each<[string, string, PackageSet]>([
 });
 
 test.each([
-  ['postgres.js', 'only if the driver pg has begun it'],
+  ['postgres.js', 'only if pg, Knex'],
+  ['kysely', 'only if pg, Knex'],
   ['truncate', 'Run TRUNCATE and changes of the schema before that transaction'],
 ])('where no case can run, the first stage says so, and no worker starts: %s', async (setUp, words) => {
   const { status, said, endpoints, out } = await run(setUp);

@@ -58,7 +58,7 @@ const ofTypeorm = (manager) => ({
 const ofSlonik = (connection, tag) => ({
   query(sql, values = []) {
     const parts = sql.split(/\$\d/);
-    return connection.any(tag(Object.freeze(Object.assign(parts, { raw: [...parts] })), ...values));
+    return connection.any(tag(Object.freeze(Object.assign(parts, { raw: Object.freeze([...parts]) })), ...values));
   },
   transaction: (work) => connection.transaction((own) => work(ofSlonik(own, tag))),
 });

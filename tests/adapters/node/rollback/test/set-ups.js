@@ -28,7 +28,7 @@ async function onClient(begin, rollback, { first, dbOf = ofPg } = {}) {
 
 async function slonik(dbOf) {
   const { createPool, sql } = require('slonik');
-  const pool = await createPool(url);
+  const pool = await createPool(url, { captureStackTrace: false });
   return { around: throwing(dbOf(ofSlonik(pool, sql.unsafe ?? sql))), close: () => pool.end() };
 }
 
@@ -59,6 +59,7 @@ module.exports = {
   'pg-transactional-tests'() {
     const { testTransaction } = require('pg-transactional-tests');
     const db = ofPool(newPool(10));
+    testTransaction.start();
     async function around(test) {
       await testTransaction.start();
       await test(db).finally(testTransaction.rollback);
@@ -85,6 +86,13 @@ module.exports = {
   slonik: () => slonik((db) => db),
   joining: () => slonik(joining),
 
+  kysely() {
+    const { CompiledQuery, Kysely, PostgresDialect } = require('kysely');
+    const kysely = new Kysely({ dialect: new PostgresDialect({ pool: newPool(10) }) });
+    const dbOf = (own) => ofPg({ query: (text, values) => own.executeQuery(CompiledQuery.raw(text, values)) });
+    const transaction = (work) => kysely.transaction().execute((own) => work(dbOf(own)));
+    return { around: throwing({ transaction }), close: () => kysely.destroy() };
+  },
   async 'postgres.js'() {
     const sql = require('postgres')(url, { max: 1 });
     const client = { query: async (text, values) => ({ rows: await sql.unsafe(text, values) }) };

@@ -2,10 +2,10 @@ import { onLoad } from '../hooks/commonjs.ts';
 import type { Internal } from '../hooks/wrap.ts';
 import { noteCallers } from './callers.ts';
 import { caseRequest } from './case-request.ts';
-import { beforeSharing, borrowInPlaceOf, isInSharedCase, perRequest, replacePool } from './sharing.ts';
+import { beforeSharing, borrowInPlaceOf, isInSharedCase, keepClient, perRequest, replacePool } from './sharing.ts';
 
 /** By client of pg. */
-const pools = new WeakMap<object, object>();
+const pools = new WeakMap<object, Internal>();
 const ofCases = new WeakSet<object>();
 /** The open transactions of Knex that no case has begun. */
 const ofTests = new Set<Internal>();
@@ -19,6 +19,8 @@ export function hookKnex(): void {
     const pool = pools.get(transaction.client);
     if (pool === undefined) return;
     replacePool(pool, transaction);
+    if (pool.free?.some(({ resource }: Internal) => resource === transaction.client))
+      keepClient(pool.acquire().promise, (client) => pool.release(client));
     for (const { transactor } of ofTests) if (transactor) perRequest(transactor, 'isTransaction', (isIn) => isIn);
   });
   onLoad(/^knex\/lib\/dialects\/postgres\/index\.js$/, ({ exports: { prototype } }, { wrap }) => {

@@ -2,7 +2,7 @@ import { onLoad } from '../hooks/commonjs.ts';
 import type { Internal } from '../hooks/wrap.ts';
 import { noteCallers } from './callers.ts';
 import { caseRequest } from './case-request.ts';
-import { beforeSharing, borrowInPlaceOf, replacePool } from './sharing.ts';
+import { beforeSharing, borrowInPlaceOf, keepClient, replacePool } from './sharing.ts';
 
 /** By client. */
 const pools = new WeakMap<object, Internal>();
@@ -11,7 +11,9 @@ const pools = new WeakMap<object, Internal>();
 export function hookPoolOfTest(): void {
   beforeSharing((transaction) => {
     const pool = pools.get(transaction.client);
-    if (pool?._idle.some(({ client }: Internal) => client === transaction.client)) replacePool(pool, transaction);
+    if (!pool?._idle.some(({ client }: Internal) => client === transaction.client)) return;
+    replacePool(pool, transaction);
+    keepClient(pool.connect(), (client) => client.release());
   });
   onLoad(/^pg-pool\/index\.js$/, ({ exports: { prototype } }, { wrap }) => {
     wrap(prototype, '_acquireClient', (acquire, args, pool) => {

@@ -1,4 +1,4 @@
-import { callers } from '../hooks/callers.ts';
+import { callers, isOfProject } from '../hooks/callers.ts';
 import { onLoad } from '../hooks/commonjs.ts';
 import { onSource } from '../hooks/esm.ts';
 import type { Internal } from '../hooks/wrap.ts';
@@ -25,10 +25,23 @@ export function beforeInvocation(served: Served, isFunction: boolean): void {
   for (const transaction of openTransactions.values()) functionsThatBegan.get(transaction)!.forEach(watchCallbacksOf);
 }
 
-/** Undefined for a BEGIN of the application. pg-transactional-tests puts that of the test off until the first write. */
+const TRACERS =
+  /^node:|\/node_modules\/(@opentelemetry|@sentry|dd-trace|newrelic|jest-mock|@vitest\/spy|tinyspy|sinon)\//;
+/** Another library may run the queries of one transaction in turn, as Kysely does. No two requests would meet, and each race would pass. */
+const KNOWN_LIBRARIES = /\/node_modules\/(pg-pool|knex|sequelize|typeorm|@?slonik)\//;
+
+/** The file that has called `query`. */
+const sender = (): string => callers(24).find((file) => !TRACERS.test(file)) ?? '';
+
+/** pg-transactional-tests puts the BEGIN or the savepoint of a test off until the first write, which may be that of a request. */
+const mayBePutOff = (): boolean => sender().includes('/node_modules/pg-transactional-tests/');
+
+/** Undefined for a BEGIN of the application, or of a library whose transactions the adapter cannot share. */
 function callersOfBegin(): Callers {
-  if (callers(4).some((file) => file.includes('/node_modules/pg-transactional-tests/'))) return [];
-  return isAnyOffered() ? undefined : takeCallers();
+  if (mayBePutOff()) return [];
+  if (isAnyOffered()) return undefined;
+  const file = sender();
+  return isOfProject(file) || KNOWN_LIBRARIES.test(file) ? takeCallers() : undefined;
 }
 
 /** The server tells when a transaction ends, in whichever way. */
@@ -85,8 +98,10 @@ function sendForTest(transaction: TestTransaction, send: Internal, args: Interna
   const { kind, name = '' } = control ?? {};
   // Work in the background has begun this transaction, and ends it during a pause.
   if (transaction.isSuspended && (kind === 'commit' || kind === 'rollback')) endTransaction(transaction, true);
-  // Only a pause needs the rows of a test committed, and the savepoints of the application end before the next one.
-  if (settings.tests.isObserving || isAnyOffered() || transaction.isSuspended) return send(...args);
+  // Only a pause needs the rows of a test committed.
+  if (kind === undefined || settings.tests.isObserving || transaction.isSuspended) return send(...args);
+  // The savepoints of the application end before the next pause.
+  if (isAnyOffered() && !mayBePutOff()) return send(...args);
   const nothing = () => undefined;
   if (kind === 'savepoint') return between(send, args, () => transaction.beforeSavepoint(name), nothing);
   if (kind === 'release') return between(send, args, nothing, () => transaction.afterRelease(name));

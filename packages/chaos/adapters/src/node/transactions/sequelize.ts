@@ -2,10 +2,17 @@ import { onLoad } from '../hooks/commonjs.ts';
 import type { Around, Internal } from '../hooks/wrap.ts';
 import { noteCallers } from './callers.ts';
 import { caseRequest } from './case-request.ts';
-import { beforeSharing, borrowInPlaceOf, isInSharedCase, replacePool, sharedTransactions } from './sharing.ts';
+import {
+  beforeSharing,
+  borrowInPlaceOf,
+  isInSharedCase,
+  keepClient,
+  replacePool,
+  sharedTransactions,
+} from './sharing.ts';
 
 /** By client of pg. */
-const managers = new WeakMap<object, object>();
+const managers = new WeakMap<object, Internal>();
 
 const isOfTest = (transaction: Internal): boolean =>
   isInSharedCase() &&
@@ -18,7 +25,10 @@ const giveBack: Around = (release, [client]) => (caseRequest()?.giveBack(client)
 export function hookSequelize(): void {
   beforeSharing((transaction) => {
     const manager = managers.get(transaction.client);
-    if (manager !== undefined) replacePool(manager, transaction);
+    if (manager === undefined) return;
+    replacePool(manager, transaction);
+    if (manager.pool._availableObjects?.some(({ resource }: Internal) => resource === transaction.client))
+      keepClient(manager.getConnection(), (client) => manager.releaseConnection(client));
   });
   onLoad(/^sequelize\/lib\/dialects\/postgres\/connection-manager\.js$/, ({ exports: { prototype } }, { wrap }) => {
     wrap(prototype, 'getConnection', async (acquire, args, manager) => {

@@ -68,6 +68,12 @@ export function replacePool(pool: object, transaction: TestTransaction): void {
   lenders.set(pool, transaction);
 }
 
+/** Takes the test's idle client out of its pool for this pause. The pool would close it after its idle timeout. */
+export function keepClient(acquiring: Promise<unknown>, release: (client: Internal) => unknown): void {
+  const acquired = acquiring.catch(() => undefined);
+  undos.push(() => void acquired.then((client) => client && release(client)));
+}
+
 /** Undefined where the pool itself has to serve. */
 export function borrowInPlaceOf(pool: object): Internal {
   const transaction = lenders.get(pool);
@@ -82,16 +88,17 @@ export function borrowInPlaceOf(pool: object): Internal {
 export function perRequest(
   owner: Internal,
   name: string,
-  initial: (isInTransaction: boolean, ofTest: unknown) => unknown,
+  initial: (isInTransaction: boolean, atStart: unknown) => unknown,
   lastsFor: 'request' | 'transaction' = 'request',
 ): void {
-  const ofTest = { value: owner[name] };
+  const atStart = owner[name];
+  const ofTest = { value: atStart };
   const values = new WeakMap<object, { value: unknown }>();
   function slot(): { value: unknown } {
     const request = caseRequest();
     if (request === undefined) return ofTest;
     const key = (lastsFor === 'transaction' && request.transaction) || request;
-    if (!values.has(key)) values.set(key, { value: initial(request.transaction !== undefined, ofTest.value) });
+    if (!values.has(key)) values.set(key, { value: initial(request.transaction !== undefined, atStart) });
     return values.get(key)!;
   }
   const shape = { configurable: true, enumerable: true };

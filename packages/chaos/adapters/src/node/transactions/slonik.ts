@@ -9,7 +9,9 @@ const states = new Set<WeakRef<Internal>>();
 
 function separate(state: Internal): void {
   if (typeof state?.transactionDepth !== 'number') return;
-  for (const name of ['transactionDepth', 'terminated']) perRequest(state, name, (_, ofTest) => ofTest);
+  // In some versions, each query waits for the `activeQuery` before it.
+  for (const name of ['transactionDepth', 'terminated', 'activeQuery'])
+    perRequest(state, name, (_, atStart) => atStart);
   // Older versions repeat these after a deadlock.
   if ('transactionQueries' in state)
     perRequest(state, 'transactionQueries', (isIn) => (isIn ? [] : null), 'transaction');
@@ -66,6 +68,15 @@ export function hookSlonik(): void {
       put: '$& HOOK();',
     },
     noteCallers,
+  );
+  // After a conflict, older versions send a BEGIN even for a query outside of any transaction, and then fail. A pool drops that connection.
+  onSource(
+    {
+      url: /\/node_modules\/slonik\/dist\/src\/routines\/executeQuery\.js$/,
+      find: /clientConfiguration\.transactionRetryLimit > 0/,
+      put: '$& && !HOOK()',
+    },
+    () => isInSharedCase() && caseRequest()!.transaction === undefined,
   );
   // The driver expects one query at a time on a connection.
   onSource(
