@@ -7,14 +7,17 @@ from .. import pause, run, serving, tool, transactions
 from ..forks import asyncio as loop
 from ..forks import exceptions
 from ..serving import Response, Sender
+from . import background
 
 
 async def hold(send: Sender) -> None:
     if not loop.can_revive():
         tool.tell("decline", cause="event-loop")
+        return
+    await background.settle()
     # Another request may have begun during the commit, on the same transaction.
-    elif not await transactions.in_greenlet(transactions.commit_all) or run.requests_under_way > 1:
-        tool.tell("decline", cause="transaction")
+    if not await transactions.in_greenlet(transactions.commit_all) or run.requests_under_way > 1:
+        tool.tell("decline", cause="other-task" if transactions.is_any_of_other_task() else "transaction")
     else:
         with loop.paused():
             pause.hold(send)
@@ -39,5 +42,6 @@ def serve(respond: Callable[[], Awaitable[Response]]) -> Response:
 
 async def stop_tasks_of_the_test() -> None:
     """A test may have gathered several requests, whose tasks wake up in each fork."""
+    await background.wait_while_settling()
     if run.is_fork and serving.current.get() is None:
         await asyncio.Event().wait()

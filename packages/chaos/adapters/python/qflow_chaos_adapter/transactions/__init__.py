@@ -2,6 +2,7 @@
 
 import sys
 from collections.abc import Callable
+from contextvars import ContextVar
 from typing import Any, TypeVar
 
 from .. import run
@@ -10,6 +11,10 @@ from .transaction import Transaction, commit
 T = TypeVar("T")
 
 _open: dict[int, Transaction] = {}
+# The tasks of asyncio that have begun them.
+_tasks: dict[int, Any] = {}
+# Those that the present task has begun, or the task that has created it.
+_own: ContextVar[frozenset[Transaction]] = ContextVar("own_transactions", default=frozenset())
 
 
 def begin(connection: Any, of_driver: object, is_async: bool = False) -> None:
@@ -17,6 +22,9 @@ def begin(connection: Any, of_driver: object, is_async: bool = False) -> None:
     # Only a pause needs the rows of a test committed.
     if id(connection) not in _open and not run.is_observing:
         _open[id(connection)] = Transaction(connection, of_driver, is_async)
+        if is_async:
+            _tasks[id(connection)] = sys.modules["asyncio"].current_task()
+            _own.set(frozenset(one for one in _open.values() if one in _own.get() or one is of(connection)))
 
 
 def of(connection: object) -> Transaction | None:
@@ -24,9 +32,15 @@ def of(connection: object) -> Transaction | None:
 
 
 def end(connection: object, is_committed: bool) -> None:
+    _tasks.pop(id(connection), None)
     transaction = _open.pop(id(connection), None)
     if transaction is not None and not is_committed and not run.is_fork:
         transaction.rolled_back()
+
+
+def is_any_of_other_task() -> bool:
+    """Whether a task that runs beside the present one has an open transaction."""
+    return any(task and not task.done() and _open[key] not in _own.get() for key, task in _tasks.items())
 
 
 def commit_all() -> bool:
