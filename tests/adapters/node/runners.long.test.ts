@@ -50,3 +50,16 @@ test.each(['jest', 'vitest --globals', 'mocha', 'node --test'])(
     expect(tests?.failed.toSorted(), said).toEqual([...broken, 'runners/slow.spec.js > hangs']);
   },
 );
+
+test.each([
+  ['Jest', 'jest runners/one.spec.js -t nothing'],
+  ['Jest', 'jest nothing'],
+  ['Vitest', 'vitest --globals runners/one.spec.js -t nothing'],
+  ['Vitest', 'vitest nothing'],
+  ['Mocha', 'mocha runners/one.spec.js --grep nothing'],
+  ['node --test', 'node --test --test-name-pattern nothing runners/one.spec.js'],
+])('a filter of %s that matches no test is named: %s', { timeout: 600_000 }, async (runner, command) => {
+  const { said } = await copyOf(await shop(command, { stores: 'redis', node: 24 })).run('--try');
+
+  expect(said).toContain(`${runner} ran no test, since none matches the filter`);
+});

@@ -70,7 +70,7 @@ test('other tests on SQLite get the fix', async () => {
   const { run } = copyOf(await project('guards', 'newest', 'pytest test_only_sqlite.py', 'postgres'));
 
   expect((await run('--try')).said).toMatch(
-    /use SQLite.* cannot show races; WORDS_DB_URL in test_only_sqlite\.py:\d+ /,
+    /use SQLite.*; WORDS_DB_URL in test_only_sqlite\.py:\d+ .* SQLite as the production database is not supported/,
   );
 });
 

@@ -19,11 +19,34 @@ def _run_users_own():
         spec.loader.exec_module(sys.modules[__name__])
 
 
+def _tell_unloaded(error):
+    # type: (str | None) -> None
+    """Uses nothing of the adapter. Without this message, the tool would only see that no test has begun."""
+    import json
+    import socket
+
+    settings = json.loads(os.environ["QFLOW_CHAOS_ADAPTER"]).get("tests", {})
+    if not settings.get("isObserving"):
+        return
+    body = json.dumps({"version": "%d.%d" % sys.version_info[:2], "error": error})
+    head = "POST /unloaded HTTP/1.0\r\nx-qflow-token: %s\r\ncontent-length: %d\r\n\r\n" % (settings["token"], len(body))
+    link = socket.create_connection(("127.0.0.1", settings["port"]))
+    link.sendall((head + body).encode())
+    link.recv(1)
+    link.close()
+
+
 _installs = "QFLOW_CHAOS_ADAPTER" in os.environ and "qflow_chaos_adapter" not in sys.modules
 if _installs and sys.version_info >= (3, 10):
-    import qflow_chaos_adapter
+    try:
+        import qflow_chaos_adapter
 
-    qflow_chaos_adapter.install()
+        qflow_chaos_adapter.install()
+    except Exception as error:
+        _tell_unloaded("%s: %s" % (type(error).__name__, error))
+        raise
+elif _installs:
+    _tell_unloaded(None)
 
 if sys.version_info >= (3, 5):
     _run_users_own()

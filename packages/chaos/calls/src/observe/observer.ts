@@ -67,6 +67,12 @@ export class Observer implements Follower {
   readonly functionsOfEntries = new Set<string>();
   /** A process that has run a function while it had only an embedded database. */
   pidWithSqlite: number | undefined;
+  /** The last runner that has come to the choice of its tests. */
+  runner: string | undefined;
+  /** The first process of Python that has gone on without its adapter. */
+  unloaded: Message<'unloaded'> | undefined;
+  /** The protocol of the store that has taken the place of Django's SQLite. */
+  inPlaceOfSqlite: string | undefined;
   /** The stores after Django's migrations. */
   copy: DataCopy | undefined;
   peakBytes = 0;
@@ -94,6 +100,10 @@ export class Observer implements Follower {
   }
 
   readonly on: NonNullable<Follower['on']> = {
+    selecting: ({ runner }) => (this.runner = runner),
+    unloaded: (message) => (this.unloaded ??= message),
+    swapped: ({ store }) =>
+      (this.inPlaceOfSqlite = this.#stores.addresses.find(({ name }) => name === store)?.protocol),
     begin: ({ test, file }, pid) => {
       this.#closeRequest();
       this.#noteFunctions(this.tests.size === 0);

@@ -8,6 +8,9 @@ import { type Given, TESTS_LOG } from '../sandbox/tests/command.ts';
 import { describeStoreVariables } from '../sandbox/tests/store-variables.ts';
 import { TestRun } from '../sandbox/tests/test-run.ts';
 import {
+  describeSwap,
+  describeUnloaded,
+  describeUnselected,
   MIGRATE_FIRST,
   SHARED_TRANSACTION,
   WITHOUT_ADAPTER,
@@ -78,11 +81,24 @@ export async function observeTests(
   log.record(caseEvents.tests, result);
 
   const failure = describeFailure(observer, failed, exit);
-  const variables = describeStoreVariables(stores, application.hosting.directory);
-  const advice = `${observer.calls.hasMissedTable ? `${MIGRATE_FIRST}. ` : ''}${variables}. The output is in ${logs}/${TESTS_LOG}`;
+  const { runner, unloaded, inPlaceOfSqlite } = observer;
+  const output = `The output is in ${logs}/${TESTS_LOG}`;
+  const advice = [
+    inPlaceOfSqlite && describeSwap(inPlaceOfSqlite),
+    observer.calls.hasMissedTable && MIGRATE_FIRST,
+    describeStoreVariables(stores, application.hosting.directory),
+    output,
+  ]
+    .filter(Boolean)
+    .join('. ');
   if (all.length === 0) {
+    if (unloaded !== undefined && runner === undefined && tests.size === 0) throw new Error(describeUnloaded(unloaded));
     if (tests.size + failed.length === 0 && given.only.length > 0)
       throw new Error(`no test of --test ran, and the command of the tests ${exit?.summary}`);
+    const hasRunNone = failed.length === 0 && [...tests.values()].every(({ outcome }) => outcome === 'skipped');
+    // A command without an exit code has been ended by the tool or by a signal.
+    if (runner !== undefined && hasRunNone && typeof exit?.code === 'number')
+      throw new Error(`${describeUnselected(runner)}${failure ? `; ${failure}` : ''}. ${output}`);
     if (failure !== undefined) throw new Error(`before any request, ${failure}. ${advice}`);
     if (observer.pidWithSqlite !== undefined) throw command.refusalOfEmbedded(observer.pidWithSqlite);
     if (seen.some((one) => !lacksResponse(one))) throw new Error(WITHOUT_STORE);

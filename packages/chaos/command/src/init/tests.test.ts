@@ -48,6 +48,7 @@ test.each([
   [['pytest'], ['sqlite'], 'known are postgres, mysql, mongodb, redis'],
   [['pytest'], ['postgres=--privileged'], 'name a Docker image'],
   [['pytest'], undefined, 'as in --with postgres'],
+  [['pytest'], undefined, 'SQLite as the production database is not supported'],
 ])('%j with %j gets one line', async (command, stores, message) => {
   const { project } = await initialized({ 'requirements.txt': 'flask' });
 

@@ -31,7 +31,7 @@ export function targetOfTests(root: string, command: readonly string[], asked?: 
   if (used.length === 0)
     throw new Misuse(
       '--with',
-      `this project shows no driver for ${listed}, and SQLite cannot show races; install the driver of your production database, and name it, as in --with postgres`,
+      `this project shows no driver for ${listed}, and SQLite as the production database is not supported; if you use it only in tests, install the driver of your production database, and name it, as in --with postgres`,
     );
   const nameOf = (one: Server) =>
     one === used.find(({ service }) => service === one.service) ? one.service : one.preset;

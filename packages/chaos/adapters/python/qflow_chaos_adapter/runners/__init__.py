@@ -3,6 +3,7 @@
 import json
 from collections.abc import Iterator
 from contextlib import contextmanager
+from functools import cache
 from os import getpid
 
 from .. import hooks, run, tool
@@ -18,6 +19,12 @@ def _read_chosen() -> dict[str, set[str]] | None:
 _chosen = _read_chosen()
 _only = [name.removeprefix("./").rstrip("/") for name in run.settings["only"]]
 runs_all = _chosen is None and not _only
+
+
+@cache
+def note_selection(runner: str) -> None:
+    if run.is_observing:
+        tool.tell("selecting", runner=runner)
 
 
 def begin(test: str, file: str) -> None:

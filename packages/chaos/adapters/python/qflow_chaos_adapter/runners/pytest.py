@@ -8,6 +8,8 @@ from .. import hooks, run, runners
 from .pytest_timeout import TimeoutPlugin
 
 _hook = HookimplMarker("pytest")
+# All tests are skipped, a path or a node id is not found, or no test is left.
+_STATUSES_OF_FILTERS = (0, 4, 5)
 
 
 def install(module: Any) -> None:
@@ -37,6 +39,10 @@ class _Plugin:
         _make_serial(config.option)
         yield
 
+    def pytest_sessionfinish(self, exitstatus: int) -> None:
+        if exitstatus in _STATUSES_OF_FILTERS:
+            runners.note_selection("pytest")
+
     def pytest_collectstart(self, collector: Any) -> None:
         run.group = _name_of(collector) or None
 
@@ -47,7 +53,9 @@ class _Plugin:
 
         name = _name_of(collector)
         is_other_file = name.endswith(".py") and not name.endswith("__init__.py") and not runners.may_hold_chosen(name)
-        return CollectReport(collector.nodeid, "passed", None, []) if is_other_file else None
+        if not is_other_file or _may_hold_node_id(collector):
+            return None
+        return CollectReport(collector.nodeid, "passed", None, [])
 
     def pytest_collectreport(self, report: Any) -> None:
         if report.failed:
@@ -80,6 +88,12 @@ class _Plugin:
             self._outcomes.add(report.outcome)
         if report.failed:
             self._error = self._error or _error_in(report)
+
+
+def _may_hold_node_id(collector: Any) -> bool:
+    """pytest runs nothing if it cannot find a test that its command names, as in `test_cards.py::test_spend`."""
+    path = getattr(collector, "path", None) or collector.fspath
+    return any("::" in str(word) for word in collector.config.args) and collector.session.isinitpath(path)
 
 
 def _error_in(report: Any) -> str:

@@ -10,6 +10,7 @@ def install(unittest: Any) -> None:
 
     @hooks.wrap(unittest.TestSuite, "run")
     def choose(original: Any, suite: Any, *args: Any, **kwargs: Any) -> Any:
+        runners.note_selection("unittest")
         if run.test is None and not runners.runs_all:
             suite._tests = [one for one in suite if not isinstance(one, unittest.TestCase) or _is_chosen(one)]
         return original(suite, *args, **kwargs)

@@ -7,7 +7,7 @@ import { watchHandlers } from '../pause/errors.ts';
 import { withOwnMemory } from '../pause/memory.ts';
 import { followCircus } from './jest-circus.ts';
 import { followJasmine } from './jest-jasmine.ts';
-import { end, mayHoldChosen, nameOf, position } from './progress.ts';
+import { end, mayHoldChosen, nameOf, noteSelection, position } from './progress.ts';
 import { takeTurn } from './turns.ts';
 
 const SERIAL = {
@@ -80,6 +80,7 @@ export function hookJest(): void {
   );
   onLoad(/^jest-runner\/build\/index\.js$/, (module, { wrap }) =>
     wrap((module.exports.default ?? module.exports).prototype, 'runTests', (run, [tests, ...rest]) => {
+      noteSelection('Jest');
       return run(
         tests.filter(({ path }: Internal) => mayHoldChosen(path)),
         ...rest,
@@ -88,9 +89,10 @@ export function hookJest(): void {
   );
   onLoad(/^@jest\/test-sequencer\/build\/index\.js$/, (module, { wrap }) =>
     // The default order follows the last durations and outcomes, so two runs would pause different tests.
-    wrap(module.exports.default?.prototype, 'sort', (_, [tests]) =>
-      [...tests].sort((one, other) => (one.path < other.path ? -1 : 1)),
-    ),
+    wrap(module.exports.default?.prototype, 'sort', (_, [tests]) => {
+      if (tests.length === 0) noteSelection('Jest');
+      return [...tests].sort((one, other) => (one.path < other.path ? -1 : 1));
+    }),
   );
   onLoad(/^jest-runtime\/build\/index\.js$/, watchSandbox);
   hookFramework(/^jest-circus\/(build\/)?runner\.js$/, followCircus);

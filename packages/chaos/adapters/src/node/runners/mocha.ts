@@ -1,6 +1,6 @@
 import { onLoad } from '../hooks/commonjs.ts';
 import type { Around, Internal } from '../hooks/wrap.ts';
-import { begin, end, isChosen, nameOf, position } from './progress.ts';
+import { begin, end, isChosen, nameOf, noteSelection, position } from './progress.ts';
 import { lostMs } from './timeouts.ts';
 import { takeTurn } from './turns.ts';
 
@@ -37,6 +37,7 @@ const follow: Around = (run, args, runner) => {
     else end(name(node.type === 'hook' ? node.parent : node), 'failed', thrown);
   });
   for (const event of ['suite', 'suite end', 'end']) runner.on(event, finish);
+  noteSelection('Mocha');
   choose(runner.suite);
   return run(...args);
 };

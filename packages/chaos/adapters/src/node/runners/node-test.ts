@@ -6,7 +6,7 @@ import type { Internal } from '../hooks/wrap.ts';
 import { hookNodeMocks } from '../mocks/node-test.ts';
 import { followTool } from '../tool/channel.ts';
 import { TEST_FILE_VARIABLE } from '../variables.ts';
-import { begin, end, isChosen, mayHoldChosen, nameOf, position } from './progress.ts';
+import { begin, end, isChosen, mayHoldChosen, nameOf, noteSelection, position } from './progress.ts';
 import { setTestTimeout } from './timeouts.ts';
 import { takeTurn, waitInQueue } from './turns.ts';
 
@@ -94,6 +94,7 @@ export function hookNodeTest(): void {
   if (!isTestFile) return;
   if (!mayHoldChosen(script)) exit(0);
   process.env[TEST_FILE_VARIABLE] = '1';
+  noteSelection('node --test');
   position.group = nameOf(script);
   // Newer versions load no adapter into the parent process, so the files queue up by themselves.
   waitInQueue(String(process.ppid));

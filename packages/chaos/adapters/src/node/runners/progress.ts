@@ -43,6 +43,10 @@ const mayHoldNamed = (file: string): boolean =>
       (path) => isBelow(nameOf(file), path) || !/[./]/.test(path) || !files.existsSync(join(settings.directory, path)),
     );
 
+export function noteSelection(runner: string): void {
+  if (settings.tests.isObserving) tell('selecting', { runner });
+}
+
 export function begin(test: string): void {
   position.test = test;
   state.toldRefusals.clear();

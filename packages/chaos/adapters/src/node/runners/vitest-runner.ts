@@ -4,7 +4,7 @@ import { claimsFolderOf } from '../../contract.ts';
 import { files } from '../hooks/originals.ts';
 import type { Internal } from '../hooks/wrap.ts';
 import { settings } from '../tool/settings.ts';
-import { begin, end, isChosen, nameOf, type Outcome, position } from './progress.ts';
+import { begin, end, isChosen, nameOf, noteSelection, type Outcome, position } from './progress.ts';
 
 const KEY = 'qflow-chaos.vitest-runner';
 const OUTCOMES: Readonly<Record<string, Outcome>> = { pass: 'passed', fail: 'failed' };
@@ -44,7 +44,10 @@ function endSuite(suite: Internal): void {
 }
 
 function beginSuite(suite: Internal): void {
-  if (suite.filepath) choose(suite);
+  if (suite.filepath) {
+    noteSelection('Vitest');
+    choose(suite);
+  }
   position.group = name(suite);
   // Vitest calls `onAfterRunSuite` neither for a file that does not load, nor for a skipped suite.
   if (/^(skip|todo)$/.test(suite.mode) || suite.result?.state === 'fail') endSuite(suite);

@@ -5,7 +5,7 @@ import { type Around, type Internal, wrapped } from '../hooks/wrap.ts';
 import { hasVitestMocks, VITEST_FILES as url } from '../mocks/vitest.ts';
 import { followTool } from '../tool/channel.ts';
 import { installedFile } from '../tool/settings.ts';
-import { hasChoice, mayHoldChosen } from './progress.ts';
+import { hasChoice, mayHoldChosen, noteSelection } from './progress.ts';
 import { testClockMs } from './timeouts.ts';
 import { takeTurn } from './turns.ts';
 import { hasFollowingRunner, offerRunner, writeRunner } from './vitest-runner.ts';
@@ -62,6 +62,9 @@ export function hookVitest(): void {
   onImport(
     { url, find: /^function (resolve(?:Test)?Config[$\d]*)\(\w+, options, viteConfig/m, put: '$1 = HOOK($1); $&' },
     (_, resolve) => wrapped(resolve, configure),
+  );
+  onImport({ url, find: /^\s*(?:async )?printNoTestFound\(\w*\) \{/m, put: '$& HOOK();' }, () =>
+    noteSelection('Vitest'),
   );
   // Beside its timer, Vitest compares the duration with the timeout, by the last clock that it declares before.
   onImport(

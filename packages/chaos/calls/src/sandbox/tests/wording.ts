@@ -15,6 +15,22 @@ export const WITHOUT_DATABASE =
 export const WITHOUT_ADAPTER = `"test" works inside pytest and unittest from Python 3.10 on, and inside Jest, Vitest, Mocha and node:test, with the variables PYTHONPATH and NODE_OPTIONS that it sets; otherwise ${TRAFFIC}`;
 export const WITHOUT_REQUEST = `name tests that use a test client or call a task, name a function with --entry, or ${TRAFFIC}`;
 
+export const describeUnselected = (runner: string): string =>
+  `${runner} ran no test, since none matches the filter and the paths of its command, or all are skipped`;
+
+export const describeUnloaded = ({ version, error }: Message<'unloaded'>): string =>
+  error === undefined
+    ? `the command runs Python ${version}, and the adapter needs 3.10 or newer; run the tests on such a version, or ${TRAFFIC}`
+    : `the adapter failed while Python ${version} loaded it (${error}); rename a module in PYTHONPATH that hides one of Python's own, or else please report it`;
+
+export const whySwapped = (protocol: string): string =>
+  `it ignores FOR UPDATE, so this run gives the tests ${protocol}. ${notInProduction('SQLite')}`;
+
+export const describeSwap = (protocol: string): string =>
+  `The tool has swapped SQLite for ${protocol}, so a test that relies on SQLite fails, such as one that expects the id 1 after a rollback`;
+
+const notInProduction = (database: string): string => `${database} as the production database is not supported`;
+
 const embedded = {
   SQLite: [
     'ignores FOR UPDATE',
@@ -33,10 +49,10 @@ const switchValues = {
 
 export function describeEmbedded(database: keyof typeof embedded, found: DatabaseSwitch | undefined): string {
   const [why, fix] = embedded[database];
-  const start = `the tests use ${database}, which ${why} and so cannot show races`;
-  if (found === undefined) return `${start}; ${fix}`;
+  const start = `the tests use ${database}, which ${why} and so hides the races of a database server`;
+  if (found === undefined) return `${start}; ${fix}. ${notInProduction(database)}`;
   const { variable, takes, file, line } = found;
-  return `${start}; ${variable} in ${file}:${line} seems to choose the database, so set it to ${switchValues[takes]}. Otherwise ${fix}`;
+  return `${start}; ${variable} in ${file}:${line} seems to choose the database, so set it to ${switchValues[takes]}. Otherwise ${fix}. ${notInProduction(database)}`;
 }
 
 export function describeDropped({ cause, runner, variable, value }: DroppedAdapter): string {
@@ -69,7 +85,7 @@ export function describeStop(stop: Stop): string {
     case 'needs-login':
       return `the client of ${stop.protocol} insists on a login, which the run's store lacks; leave out its user and password for the tests`;
     case 'missing-driver':
-      return `the tests use SQLite, which cannot show races; to run them on ${stop.protocol}: pip install '${djangoDriverOf(stop.protocol)}'`;
+      return `the tests use SQLite, which hides the races of a database server; to run them on ${stop.protocol}: pip install '${djangoDriverOf(stop.protocol)}'. ${notInProduction('SQLite')}`;
     case 'misfit':
       return `the adapter does not fit ${stop.library} ${stop.version} (${stop.detail}); please report it, and meanwhile use ${testedVersionOf(stop.library)}, or ${TRAFFIC}`;
   }
@@ -116,6 +132,10 @@ const declines = {
     'the transaction of its test hides whether it has one of its own',
     `Let the application nest its transaction as a savepoint, or ${COMMIT_IN_TESTS}.`,
   ],
+  'other-task': [
+    'another task of the event loop keeps a transaction open',
+    'Turn that background task of the application off in the tests, or let it commit before it waits.',
+  ],
   'event-loop': ['its event loop cannot run in a fork', "Run the tests on asyncio's own loop."],
   'no-fork': ['this system cannot fork the test process', 'Run the tests on Linux.'],
 } as const;
@@ -127,7 +147,7 @@ export function declinedObstacle({ cause }: Message<'decline'>): Obstacle {
 
 export const UNSHARED_TRANSACTION: Obstacle = {
   cause: 'test-setup',
-  why: 'it runs inside a transaction of its test, which the tool can share only if the driver pg has begun it before the request',
+  why: 'it runs inside a transaction of its test, which the tool can share only if pg, Knex, slonik, Sequelize or TypeORM has begun it on PostgreSQL before the request',
   fix: `Give the application a pool, ${COMMIT_IN_TESTS}.`,
 };
 
