@@ -44,7 +44,7 @@ def is_any_of_other_task() -> bool:
 
 
 def commit_all() -> bool:
-    return commit(list(_open.values()))
+    return commit([one for one in _open.values() if not one.is_abandoned])
 
 
 async def in_greenlet(work: Callable[[], T]) -> T:

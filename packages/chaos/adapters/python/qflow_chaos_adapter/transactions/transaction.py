@@ -38,6 +38,11 @@ class Transaction:
     def has_savepoints(self) -> bool:
         return len(self._levels) > 1
 
+    @property
+    def is_abandoned(self) -> bool:
+        """A background task was cancelled in its middle, with the event loop of an earlier test."""
+        return self._loop is not None and bool(self._loop.is_closed())
+
     @contextmanager
     def saving(self, savepoint: str, is_boundary: bool) -> Iterator[None]:
         """Surrounds a SAVEPOINT. A test may end with a rollback to a boundary, and the earlier rows then stay."""
@@ -153,5 +158,5 @@ def _marks_of(levels: list[_Level]) -> list[int]:
     return [mark for level in levels for mark in level.marks]
 
 
-def _running_loop() -> object:
+def _running_loop() -> Any:
     return sys.modules["asyncio"]._get_running_loop() if "asyncio" in sys.modules else None

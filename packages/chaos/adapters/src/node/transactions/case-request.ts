@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Internal } from '../hooks/wrap.ts';
 import { type Served, serving } from '../pause/state.ts';
 import { OwnConnection } from './own-connection.ts';
@@ -10,6 +11,10 @@ interface Loan {
   users: number;
 }
 
+const connectionsOfWork = new AsyncLocalStorage<{
+  readonly request: CaseRequest;
+  readonly connections: ReadonlyMap<TestTransaction, OwnConnection>;
+}>();
 const requests = new WeakMap<Served, CaseRequest>();
 
 /** The request of a case that the present code serves. */
@@ -25,7 +30,7 @@ export class CaseRequest {
   /** Stands for the open transaction that the adapter has begun for it. */
   transaction: object | undefined;
   /** The clients on which it has an open transaction, also those of a pool. */
-  readonly clientsInTransaction = new Set<unknown>();
+  readonly clientsInTransaction = new Set<Internal>();
   readonly #connections = new Map<TestTransaction, OwnConnection>();
   /** In place of the connections of a pool. */
   readonly #loans: Loan[] = [];
@@ -35,6 +40,8 @@ export class CaseRequest {
   }
 
   connectionFor(ofTest: TestTransaction): OwnConnection {
+    const work = connectionsOfWork.getStore();
+    if (work?.request === this && work.connections.has(ofTest)) return work.connections.get(ofTest)!;
     if (!this.hasUsed(ofTest)) this.#connections.set(ofTest, this.#connect(ofTest));
     return this.#connections.get(ofTest)!;
   }
@@ -61,19 +68,33 @@ export class CaseRequest {
 
   /** Runs the work in one transaction on each of its connections, unless it has an open one. */
   async inTransaction(ofTest: readonly TestTransaction[], work: () => unknown): Promise<unknown> {
-    if (this.clientsInTransaction.size > 0) return work();
+    if ([...this.clientsInTransaction].some((client) => !client._ending)) return work();
     const sendToAll = (sql: string) => Promise.all(ofTest.map((one) => this.connectionFor(one).query(sql)));
     this.transaction = {};
-    try {
+    return this.closingOnFailure(ofTest, async () => {
       await sendToAll('BEGIN');
       const result = await work();
       await sendToAll('COMMIT');
-      return result;
-    } catch (error) {
-      await sendToAll('ROLLBACK').catch(() => undefined);
-      throw error;
-    } finally {
       this.transaction = undefined;
+      return result;
+    });
+  }
+
+  /**
+   * Surrounds the work of a transaction. A failure rolls that back, and closes its connections, as a library does. Queries that
+   * the work has begun side by side may still go on, and would otherwise commit by themselves, or begin another transaction.
+   */
+  async closingOnFailure(ofTest: readonly TestTransaction[], work: () => unknown): Promise<unknown> {
+    const connections = new Map(ofTest.map((one) => [one, this.connectionFor(one)]));
+    try {
+      return await connectionsOfWork.run({ request: this, connections }, work);
+    } catch (error) {
+      for (const [one, connection] of connections) {
+        await connection.close();
+        this.#connections.set(one, this.#connect(one));
+      }
+      this.transaction = undefined;
+      throw error;
     }
   }
 

@@ -29,6 +29,7 @@ export class OwnConnection {
   readonly #transaction: TestTransaction;
   readonly #onBoundary: (hasBegun: boolean) => void;
   #client: Internal;
+  #isClosed = false;
   /** The request has sent a BEGIN itself. */
   #hasBegun = false;
   /** Otherwise the first of these stands for the transaction. */
@@ -47,7 +48,7 @@ export class OwnConnection {
   /** Its client of pg, whose queries pass here. */
   get client(): Internal {
     // Between transactions, a pool would replace a broken connection.
-    if (!this.#client?._queryable && !this.#hasBegun && !this.isInSavepoint) {
+    if (!this.#client?._queryable && !this.#hasBegun && !this.isInSavepoint && !this.#isClosed) {
       this.#client = copyClient(this.#transaction);
       this.#client.query = (...args: unknown[]) => this.query(...args);
     }
@@ -64,6 +65,14 @@ export class OwnConnection {
     const [first, ...rest] = args;
     const text = replaced + control!.rest;
     return driver.query(client, typeof first === 'string' ? text : { ...first, name: undefined, text }, ...rest);
+  }
+
+  /** Rolls back. Each later query fails. */
+  async close(): Promise<void> {
+    if (this.#client === undefined) return;
+    this.#isClosed = true;
+    await this.#transaction.driver.send(this.#client, 'ROLLBACK').catch(ignore);
+    this.#client.end().catch(ignore);
   }
 
   #replacementOf({ kind, name }: Control): string | undefined {

@@ -24,9 +24,12 @@ function releasing(handler: (connection: unknown) => unknown, connection: Intern
   const before = request.transaction;
   return async (nested: unknown) => {
     const isOutermost = before === undefined && request.transaction !== undefined;
-    const result = await handler(nested);
-    if (isOutermost) await connection.query(`RELEASE SAVEPOINT slonik_savepoint_${depth + 1}`);
-    return result;
+    if (!isOutermost) return handler(nested);
+    return request.closingOnFailure(sharedTransactions(), async () => {
+      const result = await handler(nested);
+      await connection.query(`RELEASE SAVEPOINT slonik_savepoint_${depth + 1}`);
+      return result;
+    });
   };
 }
 
