@@ -90,8 +90,8 @@ function isWrappedByTests(): boolean {
 /** The transactions that have run a statement which may lock a whole table. */
 const mayLockTables = new WeakSet<object>();
 
-export function noteLocks(transaction: object, sql: string): void {
-  if (/(?:^|;)\s*(?:truncate|alter|drop|lock)\b/i.test(sql)) mayLockTables.add(transaction);
+export function noteLocks(transaction: object | undefined, sql: string): void {
+  if (transaction && /(?:^|;)\s*(?:truncate|alter|drop|lock)\b/i.test(sql)) mayLockTables.add(transaction);
 }
 
 /** Tells in the observed run what a pause would find. The answer comes before that to the first statement of the invocation. */

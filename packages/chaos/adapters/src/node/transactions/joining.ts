@@ -42,7 +42,8 @@ export function watchCallbacksOf(site: Internal): void {
     scriptHash,
     lineNumber: line + lines.length - 1,
     columnNumber: lines.at(-1)!.length,
-    condition: `(${names.map((name) => `${name} = ${HOOK}(${name}), `).join('')}false)`,
+    // In a context of Jest, a condition finds a global only as a property.
+    condition: `(${names.map((name) => `${name} = globalThis.${HOOK}(${name}), `).join('')}false)`,
   });
 }
 

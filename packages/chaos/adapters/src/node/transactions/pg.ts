@@ -129,6 +129,7 @@ export function hookPg(): void {
       else noteSettings(sql, args);
       if (control?.kind === 'begin' && !request && !openTransactions.has(client)) {
         follow(client, driver);
+        noteLocks(openTransactions.get(client), sql);
         return proceed(...args);
       }
       const transaction = openTransactions.get(client);
