@@ -10,8 +10,10 @@
  * never true. That works for each format of module, and under each runner.
  */
 import type { Session } from 'node:inspector';
+import { monotonicMs } from '../hooks/originals.ts';
 import { withGlobal } from '../hooks/sources.ts';
 import { type Internal, wrapped } from '../hooks/wrap.ts';
+import { state } from '../pause/state.ts';
 import { caseRequest } from './case-request.ts';
 import { asVisibleTransaction, isAnyOffered } from './hidden.ts';
 import { sharedTransactions } from './sharing.ts';
@@ -48,12 +50,15 @@ export function watchCallbacksOf(site: Internal): void {
 }
 
 function openSession(): Session {
+  const fromMs = monotonicMs();
   const opened: Session = new (require('node:inspector').Session)();
   opened.connect();
   opened.on('Debugger.scriptParsed', ({ params }) => params.url && scriptIds.set(params.hash, params.scriptId));
   // The application may have a `debugger` statement.
   opened.on('Debugger.paused', () => opened.post('Debugger.resume'));
   opened.post('Debugger.enable');
+  // That lists each loaded script, which must not count against the timeout of the test.
+  state.overheadMs += monotonicMs() - fromMs;
   return opened;
 }
 

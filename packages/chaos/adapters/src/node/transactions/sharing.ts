@@ -14,6 +14,8 @@ export const openTransactions = new Map<Internal, TestTransaction>();
 
 let shared: readonly TestTransaction[] = [];
 const postponedMarks: number[] = [];
+/** A test that has timed out goes on beside the next, whose transaction may hold locks by the time of its rollback. */
+const awaited = new WeakSet<TestTransaction>();
 const preparations: ((transaction: TestTransaction) => void)[] = [];
 const undos: (() => void)[] = [];
 const lenders = new Map<object, TestTransaction>();
@@ -52,6 +54,8 @@ export async function endSharing(): Promise<void> {
 }
 
 export function endTransaction(transaction: TestTransaction, isCommitted: boolean): void {
+  const all = [...openTransactions.values()];
+  if (transaction.marks.length > 0) for (const younger of all.slice(all.indexOf(transaction) + 1)) awaited.add(younger);
   openTransactions.delete(transaction.client);
   if (!isCommitted) postponedMarks.push(...transaction.marks);
   restoreWhenFree();
@@ -59,7 +63,8 @@ export function endTransaction(transaction: TestTransaction, isCommitted: boolea
 
 /** A restore blocks this process, and would wait for the locks of a transaction that the test rolls back next. */
 function restoreWhenFree(): void {
-  const isFree = shared.length === 0 && [...openTransactions.values()].every(({ marks }) => marks.length === 0);
+  const isFree =
+    shared.length === 0 && [...openTransactions.values()].every((one) => one.marks.length === 0 && !awaited.has(one));
   if (isFree) restore(postponedMarks.splice(0));
 }
 
