@@ -98,7 +98,7 @@ export async function observeTests(
     const hasRunNone = failed.length === 0 && [...tests.values()].every(({ outcome }) => outcome === 'skipped');
     // A command without an exit code has been ended by the tool or by a signal.
     if (runner !== undefined && hasRunNone && typeof exit?.code === 'number')
-      throw new Error(`${describeUnselected(runner)}${failure ? `; ${failure}` : ''}. ${output}`);
+      throw new Error(`${describeUnselected(runner)}. ${output}`);
     if (failure !== undefined) throw new Error(`before any request, ${failure}. ${advice}`);
     if (observer.pidWithSqlite !== undefined) throw command.refusalOfEmbedded(observer.pidWithSqlite);
     if (seen.some((one) => !lacksResponse(one))) throw new Error(WITHOUT_STORE);

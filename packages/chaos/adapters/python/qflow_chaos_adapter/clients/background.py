@@ -1,7 +1,7 @@
 """Lets the background tasks of an application finish their present work, before a pause in their event loop.
 
-A fork would otherwise inherit that work: a transaction in the middle of a statement, or a queued audit entry of an earlier
-request, which each replay would then seem to write.
+A fork would otherwise inherit that work: a transaction in the middle of a statement, or a queued audit entry of an
+earlier request, which each replay would then seem to write.
 """
 
 import asyncio
