@@ -213,6 +213,8 @@ export interface TestRequest {
   readonly route?: Route | undefined;
   /** The process has opened SQLite or another embedded database, and none of the run's databases. */
   readonly hasOnlySqlite?: boolean | undefined;
+  /** Without forks: the test has an open transaction that a pause would commit, and in whose place each request would get a connection. */
+  readonly sharesTransaction?: boolean | undefined;
   /** A pause would serve its cases from forks. */
   readonly forks: boolean;
   readonly call?: Call | undefined;
@@ -257,6 +259,10 @@ type Nothing = Record<string, never>;
  * connection, the run is over: the process undoes its changes to files, ends its forks, and exits.
  */
 export interface Messages {
+  /** A runner has come as far as the choice of its tests. If none runs afterwards, none has matched its filter. */
+  selecting(message: { readonly runner: string }): Nothing;
+  /** Python goes on without the adapter, which could not be loaded. */
+  unloaded(message: { readonly version: string; readonly error?: string | undefined }): Nothing;
   /** Before the set-up of a test. The name is the same in each run, and has no absolute path. */
   begin(message: { readonly test: string; readonly file: string }): Nothing;
   /** After its clean-up. A failed set-up of a group, or a file that does not load, ends under that name without a `begin`. */
@@ -321,8 +327,14 @@ export interface Messages {
     readonly tellsIdle?: boolean | undefined;
     readonly hasDjango?: boolean | undefined;
   }): Nothing;
-  /** `transaction`: that of the test cannot be committed. `event-loop`: that of the application cannot run in a fork. */
-  decline(message: { readonly cause: 'transaction' | 'event-loop' | 'no-fork' }): Nothing;
+  /**
+   * `transaction`: that of the test cannot be committed. `hidden-transaction`: it hides where that of the application begins.
+   * `other-task`: a task in the background keeps one open. `event-loop`: that of the application cannot run in a fork.
+   * While observing, it may come at any time before the `response`.
+   */
+  decline(message: {
+    readonly cause: 'transaction' | 'hidden-transaction' | 'other-task' | 'event-loop' | 'no-fork';
+  }): Nothing;
   /** For a runner whose server is another process: the time of all pauses so far, with the present one. */
   clock(message: Nothing): { readonly pausedMs: number };
 

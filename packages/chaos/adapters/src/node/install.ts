@@ -30,6 +30,7 @@ import { hookMongodbMemoryServer } from './stores/mongodb-memory-server.ts';
 import { hookPgPool } from './stores/pg-pool.ts';
 import { hookPostgresJs } from './stores/postgres-js.ts';
 import { hookTestcontainers } from './stores/testcontainers.ts';
+import { hookTransactions } from './transactions/install.ts';
 import { LOADER_VARIABLE } from './variables.ts';
 
 /** @public main.ts requires it */
@@ -46,6 +47,7 @@ export function install(): void {
   hookPgPool();
   hookPostgresJs();
   hookTestcontainers();
+  hookTransactions();
 
   followContainerPorts();
   guardFiles();

@@ -1,13 +1,18 @@
 import { caseEvents, type ProgramExit, type TestsResult } from '@qflow/core';
+import { groupsOf } from '../effects/facts.ts';
 import type { Since } from '../harness/since.ts';
 import { lacksResponse } from '../model/invocation.ts';
-import type { Observation } from '../model/observation.ts';
+import { hasSucceeded, type Observation } from '../model/observation.ts';
 import { entriesAmong } from '../plan/entries.ts';
 import { type Given, TESTS_LOG } from '../sandbox/tests/command.ts';
 import { describeStoreVariables } from '../sandbox/tests/store-variables.ts';
 import { TestRun } from '../sandbox/tests/test-run.ts';
 import {
+  describeSwap,
+  describeUnloaded,
+  describeUnselected,
   MIGRATE_FIRST,
+  SHARED_TRANSACTION,
   WITHOUT_ADAPTER,
   WITHOUT_DATABASE,
   WITHOUT_REQUEST,
@@ -76,11 +81,24 @@ export async function observeTests(
   log.record(caseEvents.tests, result);
 
   const failure = describeFailure(observer, failed, exit);
-  const variables = describeStoreVariables(stores, application.hosting.directory);
-  const advice = `${observer.calls.hasMissedTable ? `${MIGRATE_FIRST}. ` : ''}${variables}. The output is in ${logs}/${TESTS_LOG}`;
+  const { runner, unloaded, inPlaceOfSqlite } = observer;
+  const output = `The output is in ${logs}/${TESTS_LOG}`;
+  const advice = [
+    inPlaceOfSqlite && describeSwap(inPlaceOfSqlite),
+    observer.calls.hasMissedTable && MIGRATE_FIRST,
+    describeStoreVariables(stores, application.hosting.directory),
+    output,
+  ]
+    .filter(Boolean)
+    .join('. ');
   if (all.length === 0) {
+    if (unloaded !== undefined && runner === undefined && tests.size === 0) throw new Error(describeUnloaded(unloaded));
     if (tests.size + failed.length === 0 && given.only.length > 0)
       throw new Error(`no test of --test ran, and the command of the tests ${exit?.summary}`);
+    const hasRunNone = failed.length === 0 && [...tests.values()].every(({ outcome }) => outcome === 'skipped');
+    // A command without an exit code has been ended by the tool or by a signal.
+    if (runner !== undefined && hasRunNone && typeof exit?.code === 'number')
+      throw new Error(`${describeUnselected(runner)}. ${output}`);
     if (failure !== undefined) throw new Error(`before any request, ${failure}. ${advice}`);
     if (observer.pidWithSqlite !== undefined) throw command.refusalOfEmbedded(observer.pidWithSqlite);
     if (seen.some((one) => !lacksResponse(one))) throw new Error(WITHOUT_STORE);
@@ -92,6 +110,7 @@ export async function observeTests(
   }
   refuseReplays(idleStoresOf(application.services, await trafficOf(run.cluster), observer.called), WITHOUT_DATABASE);
   if (observer.calls.hasGaps) log.leaveOut('some calls of the tests', 'they came faster than the tool could read them');
+  if (observer.hasSharedTransaction) log.leaveOut(SHARED_TRANSACTION.what, SHARED_TRANSACTION.why);
 
   const isSound = ({ carrier }: Observation): boolean => carrier === undefined || !failed.includes(carrier);
   return {
@@ -104,6 +123,20 @@ export async function observeTests(
     result,
     whyFailed: failure && `${failure}, so endpoints may be missing. ${advice}`,
   };
+}
+
+/** A line for each cause by which the set-up of the tests keeps write endpoints from any case. */
+export function warningsOfSetUp({ observations }: ObservedTests): readonly string[] {
+  const writes = observations.filter((one) => hasSucceeded(one) && !one.isGuessed && one.statements.summary !== '');
+  const causes = groupsOf(writes, ({ endpoint }) => endpoint).flatMap((same) => {
+    const { endpoint, obstacle } = same[0]!;
+    const isLost = obstacle?.cause === 'test-setup' && !same.some(({ isRepeatable }) => isRepeatable);
+    return isLost ? { endpoint, ...obstacle } : [];
+  });
+  return groupsOf(causes, ({ why }) => why).map((same) => {
+    const { why, fix } = same[0]!;
+    return `Warning: no case can run for ${someOf(same.map(({ endpoint }) => endpoint))}: ${why}. ${fix}`;
+  });
 }
 
 /** Quotes the first error of the project itself. */
