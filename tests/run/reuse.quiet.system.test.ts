@@ -3,7 +3,7 @@ import { project } from './reuse.ts';
 
 test('a failure on a reused deployment is repeated on a copy of the migrated data, and says so', async () => {
   const { run, read, list, details } = project({ reuse: true }, 2);
-  const { code, output } = await run();
+  const { code, output } = await run('--keep-data');
 
   expect(code, output).toBe(1);
   expect(read('starts')).toBe('migrate serve serve ');

@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
-import { parse } from 'yaml';
 import { main } from '../../packages/chaos/command/src/command.ts';
 
 /** Stores and logs its credentials, quotes them in its first responses after a restart, and loses its data. */
@@ -30,16 +29,7 @@ createServer(async (request, response) => {
 }).listen(Number(port), '127.0.0.1');
 `;
 
-const workflow = new URL('../../examples/github-actions/.github/workflows/chaos.yml', import.meta.url);
-
-/** Whether the workflow of the manual uploads a file of the results. A pattern that names a folder takes all within it. */
-function isUploaded(name: string): boolean {
-  const patterns: string = parse(readFileSync(workflow, 'utf8')).jobs.chaos.steps.at(-1).with.path;
-  const sources = patterns.trim().replaceAll('.', '\\.').replaceAll('**', '.+').replaceAll('*', '[^/]*');
-  return new RegExp(`^(${sources.replaceAll('\n', '|')})(/|$)`).test(`results/chaos/${name}`);
-}
-
-test('a store that quotes its credentials fails, and only its data folder has them, which CI does not upload', {
+test('a store that quotes its credentials fails, and no result has them', {
   timeout: 120_000,
 }, async () => {
   const directory = mkdtempSync(join(tmpdir(), 'qflow-secrets-'));
@@ -93,11 +83,7 @@ test('a store that quotes its credentials fails, and only its data folder has th
   }
   const holding = (part: string) => Object.keys(outputs).filter((name) => outputs[name]?.includes(part));
   expect(code, outputs.console).toBe(1);
-  expect(holding('made-up')).toEqual(['nodes/acknowledged-writes/deployment/node-1/data/started']);
-  expect(holding('made-up').filter(isUploaded)).toEqual([]);
-  expect(
-    ['result.json', 'report.html', ...holding('***')].filter((name) => name.includes('.') && !isUploaded(name)),
-  ).toEqual([]);
+  expect(holding('made-up')).toEqual([]);
   const quoting = ['history.jsonl', 'deployment/logs/n1.out', 'deployment/logs/n1.err'];
   expect(holding('***')).toEqual(expect.arrayContaining(quoting.map((name) => `nodes/acknowledged-writes/${name}`)));
   expect(Object.keys(outputs)).toEqual(expect.arrayContaining(['/alert', '/v1/traces', 'junit.xml']));

@@ -6,7 +6,7 @@
  * With neither, the cases stop if the plain run has shown a connection that no adapter sees.
  */
 import { once } from 'node:events';
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { connect } from 'node:net';
 import { denyingPorts } from '@qflow/adapters';
 import type { SandboxRequest } from '@qflow/core';
@@ -42,7 +42,7 @@ export async function confine(instruments: Instruments, outreach: Outreach): Pro
   const sinceMs = Date.now();
   function isForeign(target: string): boolean {
     if (ofContainers.includes(target)) return false;
-    if (isPath(target)) return (statSync(target, { throwIfNoEntry: false })?.mtimeMs ?? sinceMs) < sinceMs;
+    if (isPath(target)) return existsSync(target) && statSync(target).mtimeMs < sinceMs;
     return !isLocal(target) || takenPorts.has(portOf(target));
   }
 
