@@ -1,6 +1,6 @@
 import pg from 'pg';
 
-export const db = new pg.Pool({ connectionString: process.env.DATASERVER_URL }).on('error', () => undefined);
+export const db = new pg.Pool({ connectionString: process.env.DATABASE_URL }).on('error', () => undefined);
 
 export const statusOf = ({ rowCount }) => (rowCount === 1 ? 200 : 409);
 

@@ -22,7 +22,7 @@ const targets = {
   tests: { tests: { run: [process.execPath, '--test', 'orders.spec.mjs'] } },
   traffic: {
     start: [process.execPath, 'app.mjs'],
-    env: { PORT: '{port}', DATASERVER_URL: '{db}' },
+    env: { PORT: '{port}', DATABASE_URL: '{db}' },
     traffic: { run: [process.execPath, 'orders.spec.mjs'], env: { SERVER_URL: '{url}' } },
   },
 };

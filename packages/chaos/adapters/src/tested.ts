@@ -93,6 +93,7 @@ const PYTHON: readonly Row[] = [
   ['rq', '3.1', 'rq'],
   ['django-tasks', '0.12', 'django_tasks'],
   ['cachelib', '', 'cachelib'],
+  ['_scproxy of macOS', '', 'scproxy'],
   ['mock', '', 'mock'],
   ['responses', '0.26', 'responses'],
   ['respx', '0.23', 'respx'],
