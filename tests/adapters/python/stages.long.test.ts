@@ -26,11 +26,14 @@ test('fifty equal tests run once, a worker repeats one of them, and `again` runs
   const { cwd, run, again } = await stages('-k many');
   const runs = () => readFileSync(join(cwd, 'runs.log'), 'utf8').split('\n').length - 1;
 
-  const { said, endpoints, failures } = await run('races');
-  expect([endpoints, runs()], said).toEqual([{ [SELL]: 'failed' }, 51]);
+  const { said, endpoints, failures, out } = await run('races');
+  expect([endpoints, runs()], said).toEqual([{ [SELL]: 'failed' }, 50]);
+  // A worker counts its runs in a copy of that file.
+  const ofWorker = readFileSync(join(out, 'races/tests/deployment/logs/worker.log'), 'utf8');
+  expect(ofWorker.match(/\d+ passed/g)).toEqual(['1 passed']);
 
   const repeated = again(failures[0]!.id);
-  expect([repeated.status, runs()], repeated.said).toEqual([1, 53]);
+  expect([repeated.status, runs()], repeated.said).toEqual([1, 51]);
   expect(repeated.said).toContain('Failed: 1 wrong data');
 });
 

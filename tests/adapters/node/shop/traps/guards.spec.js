@@ -43,7 +43,9 @@ endpoint('sqlite', () => sqlite.prepare('insert into visits values (1)').run(), 
 });
 endpoint('log', () => fs.writeSync(log, 'log\n'));
 
-fs.mkdirSync('young', { recursive: true });
+// Cases may change only what their own process has made.
+for (const path of ['young', 'young.txt']) fs.rmSync(path, { recursive: true, force: true });
+fs.mkdirSync('young');
 fs.writeFileSync('young/draft.txt', 'draft\n');
 fs.appendFileSync('young.txt', '');
 endpoint('young', () => {
