@@ -7,6 +7,7 @@ import { outcomeOf } from '../observe/observer.ts';
 import type { Given } from '../sandbox/tests/command.ts';
 import type { Confinement } from '../sandbox/tests/confinement.ts';
 import type { Message } from '../sandbox/tests/control.ts';
+import { isAmongContainers } from '../sandbox/tests/outreach.ts';
 import { Pauses } from '../sandbox/tests/pauses.ts';
 import { openCheckpoints } from '../sandbox/tests/stores.ts';
 import { type Announced, endpointOf, type Follower, TestRun } from '../sandbox/tests/test-run.ts';
@@ -191,7 +192,7 @@ export class Visitor implements Follower {
   }
 
   #refuses(target: string): boolean {
-    if (this.#ofContainers.has(target) || !this.#round.confinement.isForeign(target)) return false;
+    if (isAmongContainers(target, this.#ofContainers) || !this.#round.confinement.isForeign(target)) return false;
     this.#refusedDial = target;
     const { what, why } = refusedDialPart(target);
     this.#worker.instruments.log.leaveOut(what, why);

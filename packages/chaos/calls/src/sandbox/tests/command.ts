@@ -73,6 +73,8 @@ export async function runTests(
   };
   const environment = {
     ...own,
+    // Inside a container, Testcontainers would dial its ports at another address of the machine, which a sandbox lacks.
+    ...(sandbox && { TESTCONTAINERS_HOST_OVERRIDE: '127.0.0.1' }),
     ...adapterVariables(settings, own),
     ...hosting.outsideOf?.(cluster)?.trust.variables(own, directory),
   };

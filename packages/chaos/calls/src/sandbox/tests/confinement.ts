@@ -13,7 +13,7 @@ import type { SandboxRequest } from '@qflow/core';
 import { socketTable } from '@qflow/host';
 import { runProgram } from '@qflow/host/programs';
 import type { Instruments } from '../../harness/instruments.ts';
-import { type Outreach, portOf } from './outreach.ts';
+import { isAmongContainers, type Outreach, portOf } from './outreach.ts';
 import { describeUnguarded } from './wording.ts';
 
 /** Ports below 1024 are closed too. These are those of PostgreSQL, MySQL, Redis, MongoDB, AMQP, Kafka, Elasticsearch, NATS and mail. */
@@ -41,7 +41,7 @@ export async function confine(instruments: Instruments, outreach: Outreach): Pro
   const takenPorts = await portsOfOthers(instruments, outreach);
   const sinceMs = Date.now();
   function isForeign(target: string): boolean {
-    if (ofContainers.includes(target)) return false;
+    if (isAmongContainers(target, outreach.ofContainers)) return false;
     if (isPath(target)) return existsSync(target) && statSync(target).mtimeMs < sinceMs;
     return !isLocal(target) || takenPorts.has(portOf(target));
   }

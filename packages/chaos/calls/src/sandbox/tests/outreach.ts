@@ -19,6 +19,10 @@ const USUAL_PORTS: Readonly<Record<string, number>> = {
 
 export const portOf = (address: string): number => Number(address.slice(address.lastIndexOf(':') + 1));
 
+/** An adapter knows the port that a container has published, and the tests may dial it at any address of the engine's host. */
+export const isAmongContainers = (target: string, ofContainers: ReadonlySet<string>): boolean =>
+  ofContainers.has(target) || ofContainers.has(`localhost:${portOf(target)}`);
+
 /** All that the plain run of the tests has dialled. Each address is `host:port`, or the path of a socket. */
 export class Outreach {
   /** An adapter has seen these connections, so it can refuse them. */
