@@ -1,5 +1,4 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { copyOf } from '../adapters/project.ts';
@@ -51,15 +50,14 @@ test.for(Object.entries(runners))(
     provideImage('ryuk', 'ryuk:own');
     onTestFinished(removeContainers);
     const folder = join(import.meta.dirname, 'own-tests/testcontainers');
-    const variables = { RYUK_CONTAINER_IMAGE: 'ryuk:own', SEEN: '../seen' };
-    const { cwd, run } = copyOf({ folder, command, modules, stores: 'postgres', variables });
+    const variables = { RYUK_CONTAINER_IMAGE: 'ryuk:own' };
+    const { run } = copyOf({ folder, command, modules, stores: 'postgres', variables });
 
     const ran = await run('--jobs', '2');
 
     expect(ran.endpoints, ran.said).toEqual({ 'POST /spend': 'failed', 'POST /redeem': 'passed' });
     expect(ran).toMatchObject({ status: 1, tests: { failed: [] }, failedInWorkers: [] });
-    expect(ran.said).not.toMatch(/one worker|after cases/);
-    expect(readFileSync(join(cwd, '../seen'), 'utf8')).toMatch(/^(200\n){4,}$/);
+    expect(ran.said).not.toMatch(/one worker|no sandbox/);
     expect(containers().filter((one) => !one.startsWith('ryuk'))).toEqual([]);
   },
 );

@@ -1,4 +1,4 @@
-const { appendFileSync } = require('node:fs');
+const assert = require('node:assert');
 const { PostgreSqlContainer } = require('@testcontainers/postgresql');
 const express = require('express');
 const { Client } = require('pg');
@@ -40,7 +40,7 @@ module.exports = function testPayments(route, card, lock) {
   afterAll(async () => {
     const { output } = await container.exec(['psql', '-U', 'test', '-Atc', 'select sum(cents) from cards']);
     await container.stop();
-    appendFileSync(process.env.SEEN, output);
+    assert.equal(output, '200\n');
   }, 60_000);
 
   test.each(['first', 'second'])('the %s test of a card pays', async () => {

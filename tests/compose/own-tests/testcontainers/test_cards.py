@@ -1,6 +1,5 @@
 """Each test has a new container, whose init script makes the cards."""
 
-import os
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -28,8 +27,7 @@ def database() -> Iterator[None]:
     with container:
         app.config["URL"] = container.get_connection_url()
         yield
-        with open(os.environ["SEEN"], "a") as seen:
-            seen.write(container.exec(["psql", "-U", "test", "-Atc", "select sum(cents) from cards"]).output.decode())
+        assert container.exec(["psql", "-U", "test", "-Atc", "select sum(cents) from cards"]).output == b"200\n"
 
 
 @pytest.mark.parametrize("way", ["spend", "redeem"])

@@ -23,6 +23,12 @@ export const TESTS_LOG = 'tests.log';
 /** Cases may make tests fail, so the output of a worker stays apart. */
 export const WORKER_LOG = 'worker.log';
 
+/** Inside a container, Testcontainers would dial its ports at another address of the machine, which a sandbox lacks. */
+const CONTAINERS_ON_LOOPBACK = {
+  TESTCONTAINERS_HOST_OVERRIDE: '127.0.0.1',
+  TESTCONTAINERS_CONNECTION_MODE: 'docker_host',
+};
+
 /** The part of the settings that the caller of a command decides on. */
 export type Given = Pick<TestSettings, 'only' | 'startedAtMs' | 'isObserving' | 'isMigrated'> & {
   readonly chosen?: Chosen | undefined;
@@ -73,8 +79,7 @@ export async function runTests(
   };
   const environment = {
     ...own,
-    // Inside a container, Testcontainers would dial its ports at another address of the machine, which a sandbox lacks.
-    ...(sandbox && { TESTCONTAINERS_HOST_OVERRIDE: '127.0.0.1' }),
+    ...(sandbox && CONTAINERS_ON_LOOPBACK),
     ...adapterVariables(settings, own),
     ...hosting.outsideOf?.(cluster)?.trust.variables(own, directory),
   };

@@ -8,6 +8,7 @@
 import { once } from 'node:events';
 import { existsSync, statSync } from 'node:fs';
 import { connect } from 'node:net';
+import { networkInterfaces } from 'node:os';
 import { denyingPorts } from '@qflow/adapters';
 import type { SandboxRequest } from '@qflow/core';
 import { socketTable } from '@qflow/host';
@@ -32,6 +33,8 @@ export interface Confinement {
 
 const isPath = (target: string): boolean => target.startsWith('/');
 const isLocal = (target: string): boolean => target.startsWith('localhost:');
+const isOfMachine = (target: string): boolean =>
+  Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => target.startsWith(`${address}:`)));
 
 /** Called after the plain run, when its own servers have ended. @throws Error where nothing could stop a call that it has made */
 export async function confine(instruments: Instruments, outreach: Outreach): Promise<Confinement> {
@@ -47,7 +50,7 @@ export async function confine(instruments: Instruments, outreach: Outreach): Pro
   }
 
   const request = { directory: application.hosting.directory, sockets: ofContainers.filter(isPath) };
-  const opened = ofContainers.every((target) => isPath(target) || isLocal(target))
+  const opened = ofContainers.every((target) => isPath(target) || isLocal(target) || isOfMachine(target))
     ? await run.cluster.openSandbox!(request)
     : { why: 'Testcontainers uses an engine on another host' };
   if (!('why' in opened)) return { sandbox: request, isForeign };
