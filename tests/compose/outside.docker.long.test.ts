@@ -61,9 +61,10 @@ test.each([
   300_000,
 );
 
-test('without "outside", the provider is not reached either', async () => {
+test('without "outside", written operations do not reach the provider either', async () => {
   const { run, seen, provider } = await diallingShop();
-  const { output } = await run({ target }, 'races/write');
+  const { read, write, ...others } = target;
+  const { output } = await run({ target: { ...others, operations: { write: { write, read } } } }, 'races/write');
 
   expect([seen.connections, output]).toEqual([0, expect.stringContaining(`connects to ${provider}`)]);
 }, 300_000);
