@@ -64,7 +64,8 @@ test.each([
 test('without "outside", written operations do not reach the provider either', async () => {
   const { run, seen, provider } = await diallingShop();
   const { read, write, ...others } = target;
-  const { output } = await run({ target: { ...others, operations: { write: { write, read } } } }, 'races/write');
+  const operations = { note: { write, read: read.replace('write.id', 'note.id') } };
+  const { output } = await run({ target: { ...others, operations } }, 'races/note');
 
   expect([seen.connections, output]).toEqual([0, expect.stringContaining(`connects to ${provider}`)]);
 }, 300_000);

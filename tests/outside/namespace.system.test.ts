@@ -8,7 +8,7 @@ import { channelTo, findProgram, markOf, processesMarked } from '@qflow/host';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { needs, unless } from '../support/needs.ts';
 
-interface Tool extends EgressControl {
+interface Tool extends Required<EgressControl> {
   deploy(options: object): number;
   mock(name: string): void;
   isOpen(port: number): boolean;

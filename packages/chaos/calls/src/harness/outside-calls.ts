@@ -37,13 +37,13 @@ export class OutsideCalls {
   async record<Result>(runTests: () => Promise<Result>): Promise<Result> {
     const { egress } = this.#run.cluster;
     this.#outside?.setRecording(true);
-    await egress?.pass(true);
+    await egress?.pass?.(true);
     const over = new AbortController();
     if (this.#application.requests.outside === undefined) this.#scan(over.signal).catch(() => undefined);
     const result = await runTests().finally(() => {
       this.#outside?.setRecording(false);
       over.abort();
-      return egress?.pass(false);
+      return egress?.pass?.(false);
     });
     await this.warn();
     const why = await whyUnguarded(this.#application, this.#run.cluster);

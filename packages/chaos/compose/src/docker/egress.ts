@@ -32,9 +32,6 @@ export class ProjectEgress implements EgressControl {
 
   readonly unguarded = async () => [];
 
-  /** The gateway has no way out. */
-  readonly pass = async () => undefined;
-
   /** A service may have got the address of a job that has ended, so the attempts until now are then put down to no node. */
   async onStarted(hasJobs: boolean): Promise<void> {
     if (this.gateway && hasJobs) await this.#readRefusals(this.gateway);

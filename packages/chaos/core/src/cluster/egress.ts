@@ -6,7 +6,7 @@ export interface Egress {
   /** The first match counts. `host` is in lower case: a name, `*.` before a domain at any depth, an IP address, or `localhost` for all of loopback. */
   readonly routes: readonly { readonly host: string; readonly port: number; readonly to: number }[];
   /** The ports at which the node itself listens. */
-  readonly ownPorts: readonly number[];
+  readonly ownPorts?: readonly number[];
   /** Other addresses are refused at all times. */
   readonly refuses: boolean;
   /**
@@ -33,7 +33,7 @@ export type UnnamedAddress = {
 
 export interface EgressControl {
   /** Lets the calls of a plain run reach the addresses that nobody has named. It does nothing where the user has asked to refuse them. */
-  pass(isOn: boolean): Promise<void>;
+  pass?(isOn: boolean): Promise<void>;
   /** All since the deployment, with each refusal that a process has already met. Cheap enough to follow every request. */
   unnamed(): Promise<readonly UnnamedAddress[]>;
   /** The running programs whose connections should be refused, and cannot be. `why` tells what this machine lacks. */

@@ -13,7 +13,7 @@ export function egressControl(nodes: readonly NodeProcess[], isolation: Isolatio
   );
   if (controls.length === 0) return undefined;
   return {
-    pass: async (isOn) => void (await Promise.all(controls.map((control) => control.pass(isOn)))),
+    pass: async (isOn) => void (await Promise.all(controls.map((control) => control.pass!(isOn)))),
     unnamed: async () => (await Promise.all(controls.map((control) => control.unnamed()))).flat(),
     unguarded: async () => (await Promise.all(controls.map((control) => control.unguarded()))).flat(),
   };

@@ -11,7 +11,7 @@ const HOST = '127.0.0.1';
 
 /** The tests and the services of a worker share one sandbox, since each may read the files that another has written. */
 export function sharedEgressOf(all: readonly Egress[]): Egress {
-  const ownPorts = all.flatMap((one) => one.ownPorts);
+  const ownPorts = all.flatMap((one) => one.ownPorts ?? []);
   const ports = all.flatMap((one) => one.ports).filter((port) => !ownPorts.includes(port));
   return { ...all[0]!, ports, ownPorts, routes: all.flatMap((one) => one.routes) };
 }

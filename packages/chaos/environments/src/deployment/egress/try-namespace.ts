@@ -35,7 +35,7 @@ async function examine(): Promise<NamespaceSupport> {
 
 async function attempt(isPrivileged: boolean): Promise<NamespaceSupport> {
   try {
-    const empty = { ports: [], ownPorts: [], routes: [] };
+    const empty = { ports: [], routes: [] };
     const { enter, asUser, intercept, close, countsRefusals } = await openNamespace(empty, { isPrivileged });
     const whyNoPassage = await intercept(1).then(() => null, reasonOf);
     const program = enter(asUser({ executable: process.execPath, arguments: ['--version'] }, '/'));

@@ -75,7 +75,7 @@ const methods = {
     const wanted = exitsOf(egress);
     [firewall] = await Promise.all([openFirewall(wanted), coverFiles(egress, files ?? undefined)]);
     shownPorts = files ? egress.ownPorts : undefined;
-    await spare([...egress.ownPorts, ...wanted.map(({ port }) => port)]);
+    await spare([...(egress.ownPorts ?? []), ...wanted.map(({ port }) => port)]);
     const countsRefusals = firewall !== undefined;
     exits = await raiseLoopback(wanted, countsRefusals);
     listeners = new Listeners(exits, mirror);
