@@ -81,6 +81,7 @@ export { type HaltedRun, untilStopped } from './undo/halted-runs.ts';
 export { type Halting, haltRuns, mayUse, type Reach, reachOf, resumeRuns } from './undo/halting.ts';
 export { readHarmFile, writeHarmFile } from './undo/harm-file.ts';
 export { closeEntries, openEntries } from './undo/journal-lines.ts';
+export { nodeFoldersIn } from './undo/node-data.ts';
 export { announce, leverOfRun } from './undo/presence.ts';
 export {
   type Found,

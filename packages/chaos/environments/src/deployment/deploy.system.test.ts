@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
@@ -138,3 +138,15 @@ for (const environment of [processes, namespaces]) {
     await injectAndRemove(partition({ ...db, shape: 'aside' }));
   });
 }
+
+test.each([
+  ['removes the data of its nodes', false],
+  ['keeps all data where the folder has had some before', true],
+])('a stopped deployment %s', async (_, hasEarlierData) => {
+  if (hasEarlierData) mkdirSync(join(directory, 'node-1'));
+  cluster = await processes().deploy({ ...requestFor(fakeTarget()), dropsData: true });
+
+  await cluster.stop();
+
+  expect(existsSync(join(directory, 'node-1'))).toBe(hasEarlierData);
+});

@@ -6,6 +6,7 @@ import {
   endsWithCluster,
   identityOf,
   markOf,
+  nodeFoldersIn,
   openEntries,
   privateDirectoryOf,
   removeRunRecord,
@@ -68,7 +69,8 @@ export async function spreadSafetyNet(
     runId,
     startedAt: new Date().toISOString(),
     directory,
-    dropsData,
+    // Only a folder that has begun without such data shows that this deployment has made all of it.
+    dropsData: dropsData && nodeFoldersIn(directory).length === 0,
     mark,
     journals,
     framework: identityOf(process.pid)!,
