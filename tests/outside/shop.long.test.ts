@@ -150,6 +150,24 @@ describe('the provider', options, () => {
     },
   );
 
+  test.each([true, false])(
+    'gets only the calls of the starts with "write" and "read" (namespaces: %s)',
+    async (hasNamespaces) => {
+      const requests = { write: 'POST /notes {"text": {value}}', read: 'GET /notes/{write.id}' };
+      const keys = {
+        outside: undefined,
+        traffic: undefined,
+        start: 'node notes.mjs',
+        ...requests,
+      };
+
+      const { said, calls } = await runShop({ hasNamespaces, keys, words: ['app/server-killed'] });
+
+      expect([new Set(calls), calls.length > 1], said).toEqual([new Set(['GET /v1/keys']), true]);
+      expect(said).toMatch(/server connects to pay.test, .*"pay.test: stub"/s);
+    },
+  );
+
   test('gets only the recorded call of a program without an adapter', async () => {
     const keys = { outside: undefined, start: 'env -u NODE_OPTIONS node shop.mjs' };
 

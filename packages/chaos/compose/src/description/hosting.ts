@@ -7,7 +7,7 @@ import { modelOf, readProject, refusals } from './attached.ts';
 import { isolate } from './isolate.ts';
 import { migrationOf } from './migration.ts';
 import { jobsOf, type Model, readModel } from './model.ts';
-import { OUTSIDE_NOTE, outsideOf } from './outside.ts';
+import { outsideNote, outsideOf } from './outside.ts';
 import { hasProxies } from './proxies.ts';
 import { type ComposeDescription, composeSchema } from './schema.ts';
 import { storeUrl } from './stores.ts';
@@ -37,11 +37,12 @@ async function deployed(description: ComposeDescription, base: string): Promise<
   const containers = parts.flatMap(({ members }) => members);
   const isolated = isolate(model, entry);
   const { migration, note } = reuse && jobs.length > 0 ? migrationOf(model, jobs, entry, isolated.copied) : {};
-  const outside = refusesOutsideCalls(description) ? outsideOf(model) : undefined;
+  const mayPass = description.outside === undefined;
+  const outside = refusesOutsideCalls(description, parts.length > 1) ? outsideOf(model, mayPass) : undefined;
   const deployment: ComposeProject['deployment'] = {
     ...isolated,
     ...(migration && { migration }),
-    notes: [...isolated.notes, ...(note === undefined ? [] : [note]), ...(outside ? [OUTSIDE_NOTE] : [])],
+    notes: [...isolated.notes, ...(note === undefined ? [] : [note]), ...(outside ? [outsideNote(mayPass)] : [])],
     outside,
     jobs,
     isReused: reuse,

@@ -1,13 +1,16 @@
 import type { ComposeProject } from '@qflow/core';
 import type { Model } from './model.ts';
 
-export const OUTSIDE_NOTE =
-  'The networks lead neither to this machine nor beyond it, so no outside call is repeated. Builds and pulls still reach both.';
+export const outsideNote = (mayPass: boolean): string =>
+  `The networks lead neither to this machine nor beyond it, so no outside call is repeated. ${mayPass ? 'Builds, pulls, the start and the recording' : 'Builds and pulls'} still reach both.`;
 
 const CONSENT = 'or consent to real outside calls with "allowOutsideCalls: true", without "outside"';
 
 /** @throws Error where a container would have a way past the gateway */
-export function outsideOf({ services, networks = {} }: Model): NonNullable<ComposeProject['deployment']>['outside'] {
+export function outsideOf(
+  { services, networks = {} }: Model,
+  mayPass = false,
+): NonNullable<ComposeProject['deployment']>['outside'] {
   const bridged = Object.keys(services).find((name) => services[name]!.network_mode === 'bridge');
   if (bridged !== undefined)
     throw new Error(
@@ -23,5 +26,5 @@ export function outsideOf({ services, networks = {} }: Model): NonNullable<Compo
     ...Object.values(service.networks ?? {}).flatMap((network) => network?.aliases ?? []),
     ...(service.links ?? []).flatMap((link) => link.split(':')),
   ]);
-  return { ownNames: [...new Set(names.map((name) => name.toLowerCase()))] };
+  return { ownNames: [...new Set(names.map((name) => name.toLowerCase()))], mayPass };
 }

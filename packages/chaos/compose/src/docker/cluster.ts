@@ -67,7 +67,7 @@ export async function openCluster(site: Site, closing: Closing): Promise<Cluster
     close(),
   );
   const probe = await closing.hold('the scheduling probe', startSchedulingProbe(), (started) => started.stop());
-  const { processes, restart } = lifecycle(site, containers, access, () => restartsWithinMs);
+  const { processes, restart } = lifecycle(site, containers, access, network.egress, () => restartsWithinMs);
   const paused = {
     lift: (name: string) => named(name).restore('pause'),
     on: async () =>
@@ -119,7 +119,8 @@ export async function openCluster(site: Site, closing: Closing): Promise<Cluster
     },
 
     client({ index: first }) {
-      const endpoints = () => containers.map(access.endpoint);
+      const endpoints = () =>
+        containers.map((one) => (network.egress.isExposed(one.node.name) ? null : access.endpoint(one)));
       clients.push(prepared.client!({ name: `client-${clients.length + 1}`, first, endpoints }));
       return clients.at(-1)!;
     },

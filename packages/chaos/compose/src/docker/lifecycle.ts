@@ -3,6 +3,7 @@ import { type ClusterNode, NodeDidNotStart, type ProcessControl } from '@qflow/c
 import { hostClock, NodeIsDown, NodeIsUp, startsWithinHint, until } from '@qflow/host';
 import type { Access } from './access.ts';
 import type { Container } from './container.ts';
+import type { ProjectEgress } from './egress.ts';
 import { stateOf } from './inspection.ts';
 import type { Site } from './project.ts';
 
@@ -11,6 +12,7 @@ export function lifecycle(
   { request, logs, keeper }: Site,
   containers: readonly Container[],
   access: Access,
+  egress: ProjectEgress,
   restartsWithinMs: () => number,
 ) {
   const of = ({ index }: ClusterNode): Container => containers[index]!;
@@ -44,7 +46,7 @@ export function lifecycle(
   }
 
   /** Resolves once the node serves again, under the rules of its links. */
-  async function restart(
+  async function startAgain(
     node: ClusterNode,
     onRunning: () => void = () => undefined,
     mayGoOn?: () => boolean,
@@ -67,6 +69,9 @@ export function lifecycle(
     const why = `it did not serve within ${withinMs / 1_000} s (${startsWithinHint})`;
     throw new NodeDidNotStart(node, why + (await logs.quote(container.id)), 'late');
   }
+
+  const restart: typeof startAgain = (node, ...rest) =>
+    egress.duringRestart(node.name, () => startAgain(node, ...rest));
 
   const processes: ProcessControl = {
     state,

@@ -49,7 +49,7 @@ export function projectNetwork(
   const links = containerLinks(network);
   closing.add('the sidecars', links.close);
   const { deployment } = site.project;
-  const egress = new ProjectEgress(network, links, deployment?.outside?.ownNames);
+  const egress = new ProjectEgress(network, links, deployment?.outside);
 
   return {
     links,
@@ -60,6 +60,7 @@ export function projectNetwork(
     async closeOutside(gateway: Inspection): Promise<void> {
       egress.gateway = await openGateway(site, gateway, closing);
       void egress.gateway.ended.then((reason) => onLost(`the gateway container was lost: ${reason}`));
+      await egress.pass(true);
     },
 
     async openProxies(started: typeof holders): Promise<void> {

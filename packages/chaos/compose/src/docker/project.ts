@@ -35,7 +35,7 @@ interface Started {
 
 /** The steps before any service starts. */
 interface Preparation {
-  /** Called only with `outside`. */
+  /** Called only where outside calls are refused. */
   closeOutside(gateway: Inspection): Promise<void>;
   /** Gets the holders by their nodes. Called only where the calls get proxies. */
   openProxies(holders: ReadonlyMap<string, Inspection>): Promise<void>;
@@ -76,7 +76,7 @@ async function up(site: Site, deployment: OwnProject, network: Preparation): Pro
   if (migrated) await restoreVolumes(site, migrated);
   const paths = migrated && migration?.writesCopies ? [] : deployment.copied;
   const isolated = deployment.model({ [OWNER_LABEL]: id }, await copy(site, deployment, paths));
-  const whole = deployment.outside ? withGateway(isolated, site) : isolated;
+  const whole = deployment.outside ? withGateway(isolated, site, deployment.outside.mayPass === true) : isolated;
   const plain = migrated ? migration!.withoutJobs(whole) : whole;
   const held = withHolders(plain, site);
   let compose = composeOn(site, held?.model ?? plain);

@@ -33,8 +33,11 @@ export interface ComposeProject {
     };
     /** A deployment that passed serves the next experiment. */
     readonly isReused?: boolean;
-    /** Present where the containers may reach only each other. `ownNames` are their host names, in lower case. */
-    readonly outside?: { readonly ownNames: readonly string[] } | undefined;
+    /**
+     * Present where the containers may reach only each other. `ownNames` are their host names, in lower case.
+     * With `mayPass`, the calls of a start and of a recording still pass.
+     */
+    readonly outside?: { readonly ownNames: readonly string[]; readonly mayPass?: boolean } | undefined;
     readonly hasBuilds: boolean;
     /** Paths that containers may write to. They get a copy. */
     readonly copied: readonly string[];

@@ -25,7 +25,7 @@ export function explainUnnamed({ requests, hosting }: Application, address: Unna
     };
   if (hosting.refusesOutside)
     return {
-      why: `${node} connects to ${name}, which the file does not name, so the run refuses that${hosting.target.compose ? '' : ' once it repeats requests'}`,
+      why: `${node} connects to ${name}, which the file does not name, so the run refuses that once it repeats requests`,
       fix: `${add}. To repeat those calls for real, write "allowOutsideCalls: true".`,
     };
   return {
@@ -47,7 +47,7 @@ export async function whyUnguarded({ requests, hosting }: Application, cluster: 
   const [first] = !hosting.refusesOutside || requests.allowOutsideCalls ? [] : await unguardedIn(cluster);
   return first === undefined
     ? null
-    : `${first}. Change that, or consent to many real calls with "allowOutsideCalls: true"`;
+    : `${first}. Run it as a process on Linux with user namespaces and nft, or from a Compose file, or consent to many real calls with "allowOutsideCalls: true"`;
 }
 
 /** All that the deployment has dialled so far without a proper answer. */

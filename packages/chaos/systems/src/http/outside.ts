@@ -81,12 +81,3 @@ function mistakeIn({ host, port }: Rule, earlier: readonly Rule[]): string | und
   const same = earlier.find((one) => one.host === host && one.port === port);
   return same && `is the same address as ${same.key}; remove one`;
 }
-
-type Repeated = Readonly<
-  Partial<Record<'outside' | 'allowOutsideCalls' | 'operations' | 'traffic' | 'tests', unknown>>
->;
-
-/** Whether a system that the run starts is kept from the addresses that its description does not name. */
-export function refusesOutsideCalls({ outside, allowOutsideCalls, operations, traffic, tests }: Repeated): boolean {
-  return outside !== undefined || (!allowOutsideCalls && (operations ?? traffic ?? tests) !== undefined);
-}

@@ -1,6 +1,6 @@
 import { decode, encode } from 'dns-packet';
 import { expect, test } from 'vitest';
-import { denial } from './gateway.ts';
+import { denial } from './name-server.ts';
 
 const questions = [{ type: 'A', name: 'Pay.test' } as const];
 const query = encode({ id: 7, type: 'query', questions });

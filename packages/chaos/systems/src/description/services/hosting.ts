@@ -4,9 +4,8 @@ import { lineOf } from '../../command/command.ts';
 import { offersOf, unusedIn } from '../../command/deployed.ts';
 import type { Hosting } from '../../http/hosting.ts';
 import { calledAt } from '../../http/leader.ts';
-import { refusesOutsideCalls } from '../../http/outside.ts';
 import { tellsPeers } from '../../http/placeholders.ts';
-import { holesOf } from '../../http/request-template.ts';
+import { readsOnlyByKey, refusesOutsideCalls } from '../../http/refusal.ts';
 import { presets } from '../../presets/catalogue.ts';
 import { ownLabels } from '../../system/labels.ts';
 import { type NodePlace, placesFor, unclaimedPorts } from '../../system/place.ts';
@@ -22,11 +21,8 @@ import { openStoreContainers } from './store-containers.ts';
 import { calleeOf, definitionsOf, SERVER, textsOf, topologyOf } from './topology.ts';
 
 /** A key-value store without services keeps the node names n1, n2 and so on. */
-const isApplication = ({ services, operations, traffic, outside, read }: WrittenSystem): boolean =>
-  (services ?? operations ?? traffic ?? outside) !== undefined ||
-  read === undefined ||
-  holesOf(read).some((name) => name !== 'key') ||
-  holesOf(read).length === 0;
+const isApplication = (description: WrittenSystem): boolean =>
+  description.services !== undefined || !readsOnlyByKey(description);
 
 export const needsServicesHosting = (description: WrittenSystem): boolean =>
   (description.start ?? description.tests) !== undefined &&
@@ -54,6 +50,7 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
   const { tests, outside = [] } = description;
   const secrets = new Set<string>();
   const coverage: Hosting['coverage'] = {};
+  const refusesOutside = refusesOutsideCalls(description, description.services !== undefined);
 
   return {
     directory,
@@ -76,7 +73,7 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
     }),
     runCommand: (name, cluster, signal) => deploymentOf(cluster)!.runCommand(name, signal),
     inboxOf: (service, cluster) => deploymentOf(cluster)?.inboxOf(service),
-    refusesOutside: refusesOutsideCalls(description),
+    refusesOutside,
     outsideOf: (cluster) => deploymentOf(cluster)?.egress.outside,
     secrets,
     coverage,
@@ -111,7 +108,7 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
         const trafficPort = description.traffic && (description.traffic.port ?? (await unclaimedPorts(1)));
         const containers = await openStoreContainers(byIndex, own, request);
         const { addresses, ...prepared } = await prepareServices(
-          { description, services, directory, places: own, copy, trafficPort, secrets, ...coverage },
+          { description, services, directory, places: own, copy, trafficPort, secrets, refusesOutside, ...coverage },
           request,
           containers,
         ).catch((thrown) => containers.close().then(() => Promise.reject(thrown)));

@@ -13,7 +13,6 @@ import { hostClock, inherited } from '@qflow/host';
 import { normalHost } from '@qflow/outside';
 import type { CommandEnd, Hosting } from '../../http/hosting.ts';
 import { HttpObserver } from '../../http/observe.ts';
-import { refusesOutsideCalls } from '../../http/outside.ts';
 import { filledIn, tellsHost } from '../../http/placeholders.ts';
 import { presets } from '../../presets/catalogue.ts';
 import { probe } from '../../presets/ping.ts';
@@ -39,6 +38,7 @@ export interface Deployment extends NonNullable<Hosting['coverage']> {
   readonly places: readonly NodePlace[];
   readonly trafficPort?: number | undefined;
   readonly secrets: Set<string>;
+  readonly refusesOutside: boolean;
   /** With `reuse`, all deployments of a run share this. Null: the data has proved not to be copyable. */
   readonly copy?: { readonly runId: string; migrated?: Migrated | null } | undefined;
 }
@@ -75,7 +75,7 @@ export async function prepareServices(
   containers: StoreContainers,
 ): Promise<PreparedTarget & { readonly addresses: Addresses }> {
   if (run === undefined || linkAddress === undefined) throw new Error('Services need --env processes or namespaces');
-  const { description, services, directory, copy, trafficPort, secrets } = deployment;
+  const { description, services, directory, copy, trafficPort, secrets, refusesOutside } = deployment;
   const nodes = nodesOf(deployment);
   const nodeOf = (service: string) => nodes.find(({ place }) => place.service === service);
   const inboxOf = (name: string): string | undefined => {
@@ -116,7 +116,6 @@ export async function prepareServices(
   await initialize(migrated?.data);
 
   const { outside: rules } = description;
-  const refusesOutside = refusesOutsideCalls(description);
   // In the environment `namespaces` no route leads out.
   const hasEgress = normalHost(nodes[0]!.place.host) === 'localhost' && (refusesOutside || tapsCalls);
   const egress: OpenEgress = hasEgress
