@@ -64,6 +64,10 @@ test('settings are no credentials', () => {
   ]);
 });
 
+test.each(['STRIPE_SK', 'GITHUB_PAT'])('the variable %s is a credential', (name) => {
+  expect(credentialsOfVariables({ [name]: secret, SORT_TASK: 'by-name-1' })).toEqual([secret]);
+});
+
 test('masks a credential that is encoded, or cut off by an excerpt', () => {
   const odd = 'Ab3/+ "é"=0123456789';
   const { text } = maskOf([odd]);
