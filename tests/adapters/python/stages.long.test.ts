@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { dirname, join } from 'node:path';
 import { expect, test, vi } from 'vitest';
@@ -99,6 +99,21 @@ test.each(['port', 'file', 'memory'])('two workers go on where the tests share a
     false,
     true,
   ]);
+});
+
+test('two workers go on where the store has a fixed port', async () => {
+  const port = Number(await freePort());
+  const { command, ...rest } = await project('stages', 'newest', 'pytest test_shared.py', '');
+  const { cwd, run } = copyOf({ ...rest, command: [] });
+  const tests = { run: command, env: { DATABASE_URL: `postgres://postgres@localhost:${port}/postgres` } };
+  const services = { db: { preset: 'postgres', port } };
+  writeFileSync(join(cwd, 'chaos.json'), JSON.stringify({ target: { services, tests } }));
+
+  const { said, endpoints, out } = await run('--config', 'chaos.json', '--jobs', '2');
+
+  expect(endpoints, said).toEqual(verdicts);
+  const ofSecond = readFileSync(join(out, 'races+calls/tests/worker-2/deployment/logs/worker.log'), 'utf8');
+  expect(ofSecond).toMatch(/\d passed/);
 });
 
 test('--for gives every path its races before any gets its faults', async () => {

@@ -120,8 +120,9 @@ async function observe(
   if (confinement.whyNoSandbox !== undefined) run.tell?.(describeNoSandbox(confinement.whyNoSandbox));
   pool.ofWorker = { sandbox: confinement.sandbox };
   const rounds = new Rounds(pool, observed, given, confinement, (line) => run.tell?.(line));
-  const { whyNotTwo } = application.hosting.deployments!;
-  pool.size = whyNotTwo('processes') === null ? (selection.jobs ?? workersOfMachine(observed.peakBytes)) : 1;
+  pool.size = selection.jobs ?? workersOfMachine(observed.peakBytes);
+  const whyOnlyOne = application.hosting.deployments!.whyNotTwo('processes', confinement.sandbox !== undefined);
+  if (whyOnlyOne !== null) rounds.useOneWorker(whyOnlyOne);
   if (application.requests.outside?.some(({ records }) => records)) rounds.useOneWorker('"outside" has one recording');
 
   const filter = new Filter(selection, run.selection, since && affectedIn(observed, since));

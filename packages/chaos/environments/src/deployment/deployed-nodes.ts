@@ -2,7 +2,7 @@ import type { ClusterNode, LogLine, Observation, PreparedTarget } from '@qflow/c
 import { hostClock } from '@qflow/host';
 import { onItsVolume } from '../disks/node-on-volume.ts';
 import { type ExtensionSlot, extensionSlot } from '../extension-slot.ts';
-import type { Passage } from './egress/passage.ts';
+import type { EgressPolicy } from './egress/policy.ts';
 import { externalNode } from './external-node.ts';
 import type { Infrastructure } from './infrastructure.ts';
 import type { Program } from './network.ts';
@@ -58,7 +58,7 @@ export function deployedNodes(infrastructure: Infrastructure): DeployedNodes {
         await told.forget(nodes[index]!);
       },
     });
-    return onItsVolume(withPassage(made, isolation.passageOf(slot.specification.egress)), history);
+    return onItsVolume(withPolicy(made, isolation.policyOf(slot.specification.egress)), history);
   });
   const told = selfHarm(nodes, prepared);
 
@@ -99,10 +99,10 @@ export function deployedNodes(infrastructure: Infrastructure): DeployedNodes {
   };
 }
 
-function withPassage(node: NodeProcess, passage: Passage | undefined): NodeProcess {
-  if (passage === undefined) return node;
+function withPolicy(node: NodeProcess, policy: EgressPolicy | undefined): NodeProcess {
+  if (policy === undefined) return node;
   async function start(...given: Parameters<NodeProcess['start']>): Promise<void> {
-    const endStart = await passage!.beginStart();
+    const endStart = await policy!.beginStart();
     await node.start(...given).finally(endStart);
   }
   return { ...node, start };

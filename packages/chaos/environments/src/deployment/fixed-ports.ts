@@ -23,12 +23,13 @@ export class FixedPorts {
   readonly #nodeAt = new Map<number, number>();
   #network: Network | undefined;
 
-  /** @throws Error where a port is taken */
-  async listen(nodes: readonly ClusterNode[], services: readonly Service[] = []): Promise<void> {
+  /** @param isSandboxed all callers run in a sandbox, so the ports of the machine stay free @throws Error where a port is taken */
+  async listen(nodes: readonly ClusterNode[], services: readonly Service[] = [], isSandboxed = false): Promise<void> {
     for (const { name, fixedPort: port } of services) {
       if (port === undefined) continue;
       const { index } = nodes.find(({ service }) => service === name)!;
       this.#nodeAt.set(port, index);
+      if (isSandboxed) continue;
       // "localhost" may mean either address.
       for (const host of ['127.0.0.1', '::1']) {
         const server = this.#serverFor(index);

@@ -40,7 +40,7 @@ export async function openInfrastructure(
   { network: openNetwork, runtime: openRuntime = processRuntime, volume: openVolume = directoryVolume }: Platform,
   closing: Closing,
 ): Promise<Infrastructure> {
-  const { target, size, seed, history, runId, harmMs } = request;
+  const { target, size, seed, history, runId, harmMs, ofWorker } = request;
   const net = await spreadSafetyNet(request, options, closing, () => runtime.killAll());
   const { directory, mark } = net;
   const fixedPorts = new FixedPorts();
@@ -51,7 +51,7 @@ export async function openInfrastructure(
   const names = nodes.map(({ name }) => name);
   closing.add('the fixed ports', async () => fixedPorts.close());
   // Before the network, whose links take any free port.
-  await fixedPorts.listen(nodes, target.services);
+  await fixedPorts.listen(nodes, target.services, ofWorker?.sandbox !== undefined);
   const [network, probe] = await Promise.all([
     closing.hold(
       'the network',
@@ -75,7 +75,6 @@ export async function openInfrastructure(
       throw new Error(`The target "${target.name}" has no command that starts a node as a process`);
     return specification;
   });
-  const { ofWorker } = request;
   isolation.register(
     specifications.flatMap(({ egress }) => egress ?? []),
     ofWorker === undefined,

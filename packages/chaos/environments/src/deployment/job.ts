@@ -16,7 +16,7 @@ export const jobRunner =
     signal?.throwIfAborted();
     const output = logs.follow(name);
     const node = { name, index: actsAs };
-    const endStart = startsUntil && (await isolation.passageOf(command.egress)?.beginStart());
+    const endStart = startsUntil && (await isolation.policyOf(command.egress)?.beginStart());
     if (startsUntil !== 'exit') startsUntil?.then(endStart, endStart);
     const job = await isolation
       .wrap(command)

@@ -58,8 +58,8 @@ export interface Hosting {
   /** Present where a deployment may outlive its trial or its experiment. */
   readonly deployments?: {
     readonly areReused: boolean;
-    /** Why two deployments cannot run at once in this environment, or null. */
-    whyNotTwo(environment: string): string | null;
+    /** Why two deployments cannot run at once in this environment, or null. @param hasSandbox each further one gets a sandbox */
+    whyNotTwo(environment: string, hasSandbox?: boolean): string | null;
     /** Present where only some experiments get proxies for their calls. A deployment with proxies serves only those. */
     hasProxies?(use: Pick<DeployRequest, 'needs' | 'tapsCalls'>): boolean;
   };

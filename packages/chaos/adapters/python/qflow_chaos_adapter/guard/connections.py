@@ -10,7 +10,7 @@ from typing import Any
 
 from .. import run, tool
 from ..hooks import Function
-from . import egress_log, hosts, own_ports, passage
+from . import egress_log, hosts, own_ports, policy
 from .refusal import refuse
 
 INTERNET = (AF_INET, AF_INET6)
@@ -96,13 +96,13 @@ def _ask_tool(target: str) -> None:
 
 def check_passed(link: Any) -> None:
     """Before data goes out over a connection, which may have passed at an earlier time."""
-    if not passage.passed:
+    if not policy.passed:
         return
     try:
         peer = link.getpeername()
     except OSError:
         return
-    if has_host(link, peer) and (hosts.address_of(hosts.name_of(peer[0]), peer[1]) in passage.passed):
+    if has_host(link, peer) and (hosts.address_of(hosts.name_of(peer[0]), peer[1]) in policy.passed):
         _check_foreign(hosts.name_of(peer[0]), peer[1])
 
 
@@ -162,7 +162,7 @@ def _check_reverse_lookup(host: str) -> None:
 
 def _check_foreign(name: str, port: object, is_native: bool = False) -> None:
     target = f"{name}:{port}" if port else name
-    is_refused = run.refuses or run.is_fork or passage.is_closed_for(name, port)
+    is_refused = run.refuses or run.is_fork or policy.is_closed_for(name, port)
     if not run.egress:
         if is_refused:
             refuse("connection", target)
@@ -174,4 +174,4 @@ def _check_foreign(name: str, port: object, is_native: bool = False) -> None:
     if is_refused:
         raise ConnectionRefusedError(ECONNREFUSED, f'qflow-chaos refuses {target}. Add it under "outside".')
     if run.pass_file:
-        passage.passed.add(hosts.address_of(name, port))
+        policy.passed.add(hosts.address_of(name, port))

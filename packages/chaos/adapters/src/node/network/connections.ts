@@ -34,14 +34,14 @@ export const isOfChild = (to: Destination): boolean =>
 /** In the spelling of the tool. */
 const targetOf = (to: Destination): string => (isLoopback(to) ? `localhost:${to.port}` : addressOf(to));
 
-function isPassageClosedFor(to: Destination): boolean {
+function isClosedFor(to: Destination): boolean {
   if (egress?.passFile === undefined) return false;
   const passing: PassFile = quietly(() => JSON.parse(files.readFileSync(egress.passFile!, 'utf8'))) ?? [];
   return passing !== 'all' && !passing.includes(targetOf(to));
 }
 
 export const refusesForeign = (to: Destination): boolean =>
-  mayBeOfCase() || (!to.path && (egress?.refuses === true || isPassageClosedFor(to)));
+  mayBeOfCase() || (!to.path && (egress?.refuses === true || isClosedFor(to)));
 
 /** Reports an address outside the run. Returns the error for the application, if the address is refused. */
 export function checkForeign(to: Destination): Error | undefined {

@@ -4,10 +4,10 @@ import { EndpointNames, isQuery, operationIn } from '../../model/endpoint-names.
 import { type Invocation, lacksResponse, overHttp } from '../../model/invocation.ts';
 import { namesFunction } from '../../model/named-functions.ts';
 import { endToEnd } from '../../recording/upstream.ts';
-import { Border } from './border.ts';
 import { type Given, runTests } from './command.ts';
 import { type Handlers, type Message, openControl } from './control.ts';
 import { findDroppedAdapter } from './dropped-adapter.ts';
+import { PortForwards } from './port-forwards.ts';
 import type { PausedServer } from './server.ts';
 import type { Checkpoints, OwnStores } from './stores.ts';
 import { describeDropped, describeEmbedded, describeStop, IN_PARALLEL, whySwapped } from './wording.ts';
@@ -107,8 +107,8 @@ export class TestRun {
     const { run, application } = this.#server.instruments;
     const stopping = this.#stopping;
     run.signal.throwIfAborted();
-    const border = new Border(given.sandbox);
-    const { port, token, close } = await openControl(this.#handlers(border), {
+    const forwards = new PortForwards(given.sandbox);
+    const { port, token, close } = await openControl(this.#handlers(forwards), {
       onMessage: (kind) => {
         if (kind === 'dial' && !given.isObserving) return;
         this.#heardAtMs = performance.now();
@@ -125,7 +125,7 @@ export class TestRun {
       close();
       setTimeout(() => killing.abort(), this.#pause ? UNDO_MS : 0);
     });
-    const exited = border
+    const exited = forwards
       .openExit(port)
       .then(() => runTests(application, run.cluster, this.#stores, { ...given, port, token }, signal));
     exited.catch(() => undefined);
@@ -145,7 +145,7 @@ export class TestRun {
       clearInterval(watching);
       stopping.abort('ended');
       await exited.catch(() => undefined);
-      await border.close();
+      await forwards.close();
     }
     run.signal.throwIfAborted();
     this.throwIfStopped();
@@ -194,7 +194,7 @@ export class TestRun {
     resume();
   }
 
-  #handlers(border: Border): Handlers {
+  #handlers(forwards: PortForwards): Handlers {
     const server = this.#server;
     const stores = this.#stores;
     const follower = this.#follower;
@@ -224,7 +224,7 @@ export class TestRun {
       migrated: async (message, pid) => void (await follower.on?.migrated?.(message, pid)),
       dial: async (message, pid) => {
         const reply = await follower.dial(message, pid);
-        if (reply.isAllowed) await border.onDial(message);
+        if (reply.isAllowed) await forwards.onDial(message);
         else this.#retries = { count: this.#retries.count + 1, lastAtMs: performance.now() };
         return reply;
       },
@@ -244,7 +244,7 @@ export class TestRun {
       },
       pause: async (message, pid) => {
         if (this.#pause !== undefined) throw new Error(IN_PARALLEL);
-        server.enter(await border.enter(message), this.#token);
+        server.enter(await forwards.enter(message), this.#token);
         await new Promise<void>((resume) => {
           this.#pause = { announced: this.#wanted.get(pid)!, sinceMs: performance.now(), resume };
           this.#wake();

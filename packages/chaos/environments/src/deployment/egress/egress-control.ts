@@ -19,18 +19,18 @@ export function egressControl(nodes: readonly NodeProcess[], isolation: Isolatio
   };
 }
 
-/** Closes the passages, and tells each what the start of its node has dialled. */
+/** Lets no more calls pass, and tells each policy what the start of its node has dialled. */
 export async function endFirstStart(nodes: readonly NodeProcess[], isolation: Isolation, control?: EgressControl) {
   const dialled = (await control?.unnamed()) ?? [];
   for (const { node, specification } of nodes)
-    await isolation.passageOf(specification.egress)?.endFirstStart(dialled.filter((one) => one.node === node.name));
+    await isolation.policyOf(specification.egress)?.endFirstStart(dialled.filter((one) => one.node === node.name));
 }
 
 function controlOf(nodeProcess: NodeProcess, egress: Egress, isolation: Isolation): EgressControl {
   const { name: node, index } = nodeProcess.node;
   const ownPort = nodeProcess.specification.listening?.link.port;
   const log = new AdapterLog(egress.logFile);
-  const passage = isolation.passageOf(egress);
+  const policy = isolation.policyOf(egress);
   const connections = new ConnectionScan([...egress.ports, ...egress.routes.map(({ to }) => to)], ownPort);
   let refused: readonly Attempted[] = [];
 
@@ -41,13 +41,13 @@ function controlOf(nodeProcess: NodeProcess, egress: Egress, isolation: Isolatio
   }
 
   return {
-    pass: async (isOn) => passage?.set(isOn),
+    pass: async (isOn) => policy?.set(isOn),
     async unnamed() {
       const namespace = isolation.running(egress);
       if (namespace !== undefined) refused = await namespace.unnamed();
       else if (!egress.refuses) await connections.scan(isolation.treesOf(egress), log.read().pids);
       const merged = new Attempts();
-      const passed = passage?.attempts.all() ?? [];
+      const passed = policy?.attempts.all() ?? [];
       // The namespace lists the lookup of each name, also where a connection to it has passed.
       const isLookupOfPassed = ({ host, port }: Attempted) =>
         port === undefined && passed.some((one) => one.host === host);

@@ -7,7 +7,7 @@ import type { Network, Program } from '../network.ts';
 import type { Runtime, StartRequest } from '../runtime.ts';
 import type { PrivateFilesRequest } from './holder/private-files.ts';
 import { type Namespace, type NamespaceOptions, openNamespace } from './namespace.ts';
-import { Passage } from './passage.ts';
+import { EgressPolicy } from './policy.ts';
 import { privateFilesOf, sandboxIn, sharedEgressOf } from './sandbox.ts';
 import { type NamespaceSupport, reasonOf, tryEgressNamespace } from './try-namespace.ts';
 
@@ -29,7 +29,7 @@ export class Isolation {
   readonly #opening = new Map<string, Promise<Namespace | undefined>>();
   readonly #running = new Map<string, Namespace>();
   readonly #trees = new Map<ProcessIdentity, string>();
-  readonly #passages = new Map<string, Passage>();
+  readonly #policies = new Map<string, EgressPolicy>();
   #egresses: readonly Egress[] = [];
   #sandbox: Promise<Sandbox | { readonly why: string }> | undefined;
   #network: Network | undefined;
@@ -48,7 +48,7 @@ export class Isolation {
   register(egresses: readonly Egress[], isFirstStartOpen: boolean): void {
     this.#egresses = egresses;
     for (const { logFile, passFile } of egresses)
-      if (passFile !== undefined) this.#passages.set(logFile, new Passage(passFile, isFirstStartOpen));
+      if (passFile !== undefined) this.#policies.set(logFile, new EgressPolicy(passFile, isFirstStartOpen));
     // The trial takes a while, and a sandbox needs its result only later.
     if (egresses.length > 0) void this.#support();
   }
@@ -57,11 +57,11 @@ export class Isolation {
   async whyNoNamespace({ refuses }: Egress): Promise<string | null> {
     const support = await this.#support();
     if (support.why !== null) return support.why;
-    return refuses || this.#running.has(SANDBOX) ? null : support.whyNoPassage;
+    return refuses || this.#running.has(SANDBOX) ? null : support.whyNoInterception;
   }
 
-  passageOf(egress: Egress | undefined): Passage | undefined {
-    return egress && this.#passages.get(egress.logFile);
+  policyOf(egress: Egress | undefined): EgressPolicy | undefined {
+    return egress && this.#policies.get(egress.logFile);
   }
 
   /** Opens it at the first call. Undefined where the command runs in the machine's network. */
@@ -124,7 +124,7 @@ export class Isolation {
   async close(): Promise<void> {
     this.#isClosed = true;
     await Promise.allSettled([...this.#opening.values(), this.#sandbox]);
-    for (const passage of this.#passages.values()) passage.close();
+    for (const policy of this.#policies.values()) policy.close();
     const namespaces = [...this.#running.values()];
     this.#running.clear();
     await Promise.all(namespaces.map((namespace) => namespace.close()));
@@ -138,7 +138,7 @@ export class Isolation {
     const support = await this.#support();
     if (support.why !== null || (await this.whyNoNamespace(egress)) !== null) return undefined;
     const namespace = await this.#open(egress.logFile, egress, support);
-    await this.passageOf(egress)?.serve(namespace);
+    await this.policyOf(egress)?.serve(namespace);
     return namespace;
   }
 

@@ -10,7 +10,7 @@ export type NamespaceSupport =
       readonly isPrivileged: boolean;
       readonly countsRefusals: boolean;
       /** Why a namespace cannot let calls pass for a while, or null. */
-      readonly whyNoPassage: string | null;
+      readonly whyNoInterception: string | null;
     };
 
 const packages = { unshare: 'util-linux', nsenter: 'util-linux', mount: 'mount', ip: 'iproute2' };
@@ -37,10 +37,10 @@ async function attempt(isPrivileged: boolean): Promise<NamespaceSupport> {
   try {
     const empty = { ports: [], routes: [] };
     const { enter, asUser, intercept, close, countsRefusals } = await openNamespace(empty, { isPrivileged });
-    const whyNoPassage = await intercept(1).then(() => null, reasonOf);
+    const whyNoInterception = await intercept(1).then(() => null, reasonOf);
     const program = enter(asUser({ executable: process.execPath, arguments: ['--version'] }, '/'));
     await runProgram([program.executable, ...program.arguments]).finally(close);
-    return { why: null, isPrivileged, countsRefusals, whyNoPassage };
+    return { why: null, isPrivileged, countsRefusals, whyNoInterception };
   } catch (error) {
     return { why: `this user cannot set up a network namespace (${reasonOf(error)})` };
   }

@@ -31,7 +31,9 @@ async function outsideCalls(): Promise<Finding> {
     return { what, neededFor: [], why: support.why, remedy };
   }
   const limit =
-    support.whyNoPassage === null ? '' : ` (servers get it only with "outside", since ${support.whyNoPassage})`;
+    support.whyNoInterception === null
+      ? ''
+      : ` (servers get it only with "outside", since ${support.whyNoInterception})`;
   return { what: what + limit, neededFor: [], why: null };
 }
 

@@ -56,7 +56,7 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
     directory,
     deployments: {
       areReused: description.reuse === true,
-      whyNotTwo: (environment) => whyNotTwo(description, environment),
+      whyNotTwo: (environment, hasSandbox = false) => whyNotTwo(description, environment, hasSandbox),
     },
     trafficPortOf: (cluster) => deploymentOf(cluster)?.trafficPort,
     ...(tests && {
@@ -120,11 +120,11 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
   };
 }
 
-function whyNotTwo(description: WrittenSystem, environment: string): string | null {
+function whyNotTwo(description: WrittenSystem, environment: string, hasSandbox: boolean): string | null {
   for (const [name, service] of definitionsOf(description)) {
     if ('url' in service) return `all deployments would share ${name}, which is named by "url"`;
-    // `before` and the tests dial the port of a preset from outside the namespaces.
-    if (service.port !== undefined && ('preset' in service || environment !== 'namespaces'))
+    // `before` and the tests dial the port of a preset from outside the namespaces, but from inside a sandbox.
+    if (service.port !== undefined && ('preset' in service ? !hasSandbox : environment !== 'namespaces'))
       return `${name} has the fixed port ${service.port}`;
   }
   if (description.traffic?.port !== undefined) return `"traffic" has the fixed port ${description.traffic.port}`;

@@ -76,14 +76,14 @@ export async function openFirewall(exits: readonly Exit[]): Promise<Firewall | u
 /** Node.js cannot ask a socket for its original destination, so the rule notes that in a set. */
 function interceptionOf(nft: NftSession): Pick<Firewall, 'intercept' | 'spare' | 'destinationOf'> {
   const rulesTo = (port: number) => [
-    'add rule inet egress passage ip daddr 127.0.0.0/8 tcp dport @spared accept',
-    `add rule inet egress passage meta l4proto tcp update @dialled { tcp sport . ip daddr . tcp dport } redirect to :${port}`,
+    'add rule inet egress intercepted ip daddr 127.0.0.0/8 tcp dport @spared accept',
+    `add rule inet egress intercepted meta l4proto tcp update @dialled { tcp sport . ip daddr . tcp dport } redirect to :${port}`,
   ];
   return {
     intercept: (port) =>
       nft.change([
-        'add chain inet egress passage { type nat hook output priority -90; }',
-        'flush chain inet egress passage',
+        'add chain inet egress intercepted { type nat hook output priority -90; }',
+        'flush chain inet egress intercepted',
         ...(port === undefined ? [] : rulesTo(port)),
       ]),
     spare: (ports) => nft.change(ports.map((port) => `add element inet egress spared { ${port} }`)),

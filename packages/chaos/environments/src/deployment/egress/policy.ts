@@ -14,7 +14,7 @@ import { forward } from '../gateway.ts';
 import { Attempts, type Dialled } from './attempts.ts';
 import type { Namespace } from './namespace.ts';
 
-export class Passage {
+export class EgressPolicy {
   /** The connections that a namespace has led here, whether or not they have passed. */
   readonly attempts = new Attempts();
   readonly #file: string;

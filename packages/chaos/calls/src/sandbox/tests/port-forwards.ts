@@ -2,8 +2,8 @@ import type { OpenPort, Sandbox } from '@qflow/core';
 import type { Message } from './control.ts';
 import { portOf } from './outreach.ts';
 
-/** The ports that cross the border of a sandbox during one command. Without a sandbox, each port stays as it is. */
-export class Border {
+/** The ports that lead into and out of a sandbox during one command. Without a sandbox, each port stays as it is. */
+export class PortForwards {
   readonly #sandbox: Sandbox | undefined;
   readonly #exits = new Map<number, Promise<OpenPort | undefined>>();
   #entrances: readonly OpenPort[] = [];
