@@ -60,7 +60,7 @@ export {
   untilReaped,
   untilState,
 } from './processes/signals.ts';
-export { type OpenSocket, socketTable } from './processes/socket-table.ts';
+export { closedConnections, type OpenSocket, socketTable } from './processes/socket-table.ts';
 export { holdsPort, listenerAmong, serverAmong, socketsOf } from './processes/sockets.ts';
 export {
   coverageOptions,

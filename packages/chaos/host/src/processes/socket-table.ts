@@ -17,11 +17,19 @@ export interface OpenSocket {
 }
 
 /** Five fields lie between the state and the inode, which is 0 where no process holds the socket (proc(5)). */
-const line = /: (\w+:\w{4}) (\w+:\w{4}) (\w\w)(?: +\S+){5} +([1-9]\d*)/g;
+const line = /: (\w+:\w{4}) (\w+:\w{4}) (\w\w)(?: +\S+){5} +(\d+)/g;
 const LISTENING = '0A';
+const UNHELD = 'socket:[0]';
 
 /** The sockets in the network of this process; none without /proc. Takes milliseconds, and may skip a line while others change. */
-export async function socketTable(protocol: 'tcp' | 'udp'): Promise<readonly OpenSocket[]> {
+export const socketTable = async (protocol: 'tcp' | 'udp'): Promise<readonly OpenSocket[]> =>
+  (await allSockets(protocol)).filter(({ file }) => file !== UNHELD);
+
+/** The kernel lists a closed connection for up to a minute, without its process, at the end that has closed it first. */
+export const closedConnections = async (): Promise<readonly Pick<OpenSocket, 'local' | 'remote'>[]> =>
+  (await allSockets('tcp')).filter(({ file }) => file === UNHELD);
+
+async function allSockets(protocol: 'tcp' | 'udp'): Promise<readonly OpenSocket[]> {
   const tables = [protocol, `${protocol}6`].map((name) => readFile(`/proc/net/${name}`, 'latin1').catch(() => ''));
   return [...(await Promise.all(tables)).join('').matchAll(line)].map(([, local, remote, state, inode]) => ({
     local: endOf(local!),

@@ -14,11 +14,9 @@ import type { SandboxRequest } from '@qflow/core';
 import { socketTable } from '@qflow/host';
 import { runProgram } from '@qflow/host/programs';
 import type { Instruments } from '../../harness/instruments.ts';
-import { isAmongContainers, type Outreach, portOf } from './outreach.ts';
+import { isAmongContainers, type Outreach, PORTS_OF_SERVERS, portOf } from './outreach.ts';
 import { describeUnguarded } from './wording.ts';
 
-/** Ports below 1024 are closed too. These are those of PostgreSQL, MySQL, Redis, MongoDB, AMQP, Kafka, Elasticsearch, NATS and mail. */
-const PORTS_OF_SERVERS = [5432, 6432, 3306, 6379, 27017, 5671, 5672, 9092, 9093, 9094, 9200, 4222, 2525];
 const CONSENT = '"allowOutsideCalls" lets them use the network';
 
 export interface Confinement {
@@ -41,6 +39,7 @@ export async function confine(instruments: Instruments, outreach: Outreach): Pro
   const { application, run } = instruments;
   if (!application.hosting.refusesOutside) return { whyNoSandbox: CONSENT, isForeign: () => false };
   const ofContainers = [...outreach.ofContainers];
+  await outreach.scanClosed();
   const takenPorts = await portsOfOthers(instruments, outreach);
   const sinceMs = Date.now();
   function isForeign(target: string): boolean {

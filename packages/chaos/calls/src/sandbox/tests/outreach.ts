@@ -1,4 +1,4 @@
-import { socketsOf, socketTable } from '@qflow/host';
+import { closedConnections, socketsOf, socketTable } from '@qflow/host';
 import { normalHost } from '@qflow/outside';
 import type { Message } from './control.ts';
 
@@ -17,6 +17,9 @@ const USUAL_PORTS: Readonly<Record<string, number>> = {
   mongodb: 27017,
 };
 
+/** Those of PostgreSQL, MySQL, Redis, MongoDB, AMQP, Kafka, Elasticsearch, NATS and mail. */
+export const PORTS_OF_SERVERS = [5432, 6432, 3306, 6379, 27017, 5671, 5672, 9092, 9093, 9094, 9200, 4222, 2525];
+
 export const portOf = (address: string): number => Number(address.slice(address.lastIndexOf(':') + 1));
 
 /** An adapter knows the port that a container has published, and the tests may dial it at any address of the engine's host. */
@@ -31,6 +34,7 @@ export class Outreach {
   readonly ofContainers = new Set<string>();
   /** The addresses that no adapter has seen, each with the name of its client. Those of the run itself are among them. */
   readonly unseen = new Map<string, string>();
+  readonly #closedBefore = closedConnections().then((all) => new Set(all.map((one) => JSON.stringify(one))));
   #nextScanMs = 0;
 
   onDial({ target, isOfContainers }: Message<'dial'>): void {
@@ -52,16 +56,31 @@ export class Outreach {
     const files = new Set(socketsOf(pid));
     const own = (await socketTable('tcp')).filter(({ file }) => files.has(file));
     const listening = own.flatMap(({ local, isListening }) => (isListening ? local.port : []));
-    // A socket shows the address of a host, while an adapter tells its name.
-    const seen = [...this.dialled].map(portOf);
     for (const { local, remote } of own) {
-      if (listening.includes(local.port) || seen.includes(remote.port)) continue;
+      if (listening.includes(local.port) || this.#isSeen(remote.port)) continue;
       this.#addUnseen(remote.host, remote.port, 'native code');
     }
+    await this.scanClosed();
     this.#nextScanMs = beganMs + (performance.now() - beganMs) / SCAN_SHARE;
   }
 
+  /** Finds short connections too. Any program may have made them, such as a browser, so only the ports of stores and brokers count. */
+  async scanClosed(): Promise<void> {
+    const before = await this.#closedBefore;
+    for (const connection of await closedConnections()) {
+      const server = [connection.remote, connection.local].find(({ port }) => PORTS_OF_SERVERS.includes(port));
+      if (server === undefined || this.#isSeen(server.port) || before.has(JSON.stringify(connection))) continue;
+      this.#addUnseen(server.host, server.port, 'probably native code');
+    }
+  }
+
+  /** A socket shows the address of a host, while an adapter tells its name. */
+  #isSeen(port: number): boolean {
+    return [...this.dialled].some((address) => portOf(address) === port);
+  }
+
   #addUnseen(host: string, port: number, client: string): void {
-    if (this.unseen.size < MOST_ADDRESSES) this.unseen.set(`${normalHost(host)}:${port}`, client);
+    const address = `${normalHost(host)}:${port}`;
+    if (this.unseen.size < MOST_ADDRESSES && !this.unseen.has(address)) this.unseen.set(address, client);
   }
 }
