@@ -9,7 +9,9 @@ test('a held call ends when the tool is killed, and nothing is left', async () =
   const { path, read, write, env, inventory } = workspace('shop');
   const before = inventory();
   write('server.mjs', read('server.mjs').replace('2_000', '600_000'));
-  const words = [join(root, 'tests/compose/hold-call.mjs'), JSON.stringify(shop)];
+  // Otherwise no port is published, and the request would end with the tool's tunnel.
+  const target = { ...shop, allowOutsideCalls: true };
+  const words = [join(root, 'tests/compose/hold-call.mjs'), JSON.stringify(target)];
   const tool = spawn(process.execPath, words, { cwd: path('.'), env, stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
   onTestFinished(() => void tool.kill('SIGKILL'));
   const [url] = await once(tool, 'message');

@@ -45,7 +45,11 @@ function runWith({ run, write }: ReturnType<typeof workspace>, name: keyof typeo
     },
   };
   write('notes.yaml', { services });
-  return run({ target: { compose: 'notes.yaml', entry: 'web:3000', traffic } }, 'races/traffic');
+  // Without consent, a forwarder would not even reach the store of others.
+  return run(
+    { target: { compose: 'notes.yaml', entry: 'web:3000', traffic, allowOutsideCalls: true } },
+    'races/traffic',
+  );
 }
 
 test.each(storeNames)('a store of others loses nothing behind a forwarding container: %s', async (name) => {
