@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { commandSchema, commandsSchema, processKeys } from '../http/command-schema.ts';
+import { refusesOutsideCalls } from '../http/refusal.ts';
 import { checkRequests, requestsSchema } from '../http/requests.ts';
 import { either } from '../http/schema-parts.ts';
 import { testsSchema } from '../http/traffic.ts';
@@ -76,6 +77,12 @@ export const writtenSystemSchema = z
         );
       if (upgrade !== undefined) return refuse('upgrade', 'cannot be combined with "traffic"; remove one of them');
     }
+    const isStarted = !Array.isArray(nodes) && context.issues.length === 0;
+    if (upgrade !== undefined && isStarted && refusesOutsideCalls(description, false))
+      return refuse(
+        'upgrade',
+        'with this key nothing refuses the outside calls of an application; remove it, or consent to many real calls with "allowOutsideCalls: true"',
+      );
     if (downgrade !== undefined && upgrade === undefined)
       refuse('downgrade', 'says whether nodes change back after "upgrade", which is not there');
     if (Array.isArray(nodes)) {

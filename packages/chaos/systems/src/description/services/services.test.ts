@@ -57,6 +57,10 @@ test.each([
   [{ services: { data: 'x' } }, 'the name "data" is reserved'],
   [{ services: { My_Db: 'x' } }, 'lower-case letters'],
   [{ services: {}, upgrade: 'x' }, 'upgrade: cannot be combined with "services"'],
+  [
+    { write: 'POST /notes {value}', read: 'GET /notes/{write.id}', upgrade: 'x' },
+    'upgrade: with this key nothing refuses',
+  ],
 ])('%j is refused', (keys, message) => {
   expect(() => systemWith(keys)).toThrow(message);
 });
