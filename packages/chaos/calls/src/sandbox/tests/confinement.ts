@@ -5,10 +5,10 @@
  * are the guard. They cannot see native code or a program such as curl, so Landlock then closes the ports that such code might dial.
  * With neither, the cases stop if the plain run has shown a connection that no adapter sees.
  */
+import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { existsSync, statSync } from 'node:fs';
-import { connect } from 'node:net';
-import { networkInterfaces } from 'node:os';
+import { connect, isIP } from 'node:net';
 import { denyingPorts } from '@qflow/adapters';
 import type { SandboxRequest } from '@qflow/core';
 import { socketTable } from '@qflow/host';
@@ -31,8 +31,22 @@ export interface Confinement {
 
 const isPath = (target: string): boolean => target.startsWith('/');
 const isLocal = (target: string): boolean => target.startsWith('localhost:');
-const isOfMachine = (target: string): boolean =>
-  Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => target.startsWith(`${address}:`)));
+
+/**
+ * The route to an address of this machine begins at that same address, and finding it sends no packet.
+ * The list of interfaces would miss Docker's bridge once its last container has ended.
+ */
+export async function isOfMachine(target: string): Promise<boolean> {
+  if (isPath(target) || isLocal(target)) return true;
+  const host = target.slice(0, target.lastIndexOf(':'));
+  if (isIP(host) === 0) return false;
+  const socket = createSocket(isIP(host) === 4 ? 'udp4' : 'udp6');
+  socket.connect(portOf(target), host);
+  return once(socket, 'connect')
+    .then(() => socket.address().address === host)
+    .catch(() => false)
+    .finally(() => socket.close());
+}
 
 /** Called after the plain run, when its own servers have ended. @throws Error where nothing could stop a call that it has made */
 export async function confine(instruments: Instruments, outreach: Outreach): Promise<Confinement> {
@@ -49,7 +63,7 @@ export async function confine(instruments: Instruments, outreach: Outreach): Pro
   }
 
   const request = { directory: application.hosting.directory, sockets: ofContainers.filter(isPath) };
-  const opened = ofContainers.every((target) => isPath(target) || isLocal(target) || isOfMachine(target))
+  const opened = (await Promise.all(ofContainers.map(isOfMachine))).every(Boolean)
     ? await run.cluster.openSandbox!(request)
     : { why: 'Testcontainers uses an engine on another host' };
   if (!('why' in opened)) return { sandbox: request, isForeign };
