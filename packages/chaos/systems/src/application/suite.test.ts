@@ -26,7 +26,7 @@ test('experiments follow from the services, and checks from the promises', () =>
     ...['indexer', 'server'].flatMap((service) => [`app/${service}-killed`, `app/${service}-stopped`]),
   ]);
   expect(quick).toEqual(['app/search-down', 'app/search-silent', 'app/indexer-killed', 'app/server-stopped']);
-  const common = ['kept', 'becomes', 'own-values', 'invariant', 'honest-errors', 'answers-understood'];
+  const common = ['kept', 'becomes', 'own-values', 'invariant', 'honest-errors', 'outside-named', 'answers-understood'];
   expect(checksOf('app/search-down')).toEqual([...common, 'without']);
   expect(checksOf('app/server-stopped')).toEqual([...common, 'drains']);
   expect(checksOf('nodes/acknowledged-writes')).toEqual([...common, 'completed-operations']);
