@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 /** A connection whose first byte is this one is counted and not answered. */
 const sink = 1;
 
-const [deed = '', host = '', port = '', amount = ''] = process.argv.slice(2);
+const [action = '', host = '', port = '', amount = ''] = process.argv.slice(2);
 
 function say(value: unknown): void {
   process.stdout.write(`${JSON.stringify(value)}\n`);
@@ -79,4 +79,4 @@ async function timers(): Promise<void> {
   say(tookMs);
 }
 
-await { serve, 'round-trips': roundTrips, pour, timers }[deed]!();
+await { serve, 'round-trips': roundTrips, pour, timers }[action]!();

@@ -38,7 +38,7 @@ interface Place {
   readonly switched: readonly [string, number];
   readonly direct: readonly [string, number];
   /** Runs a measurement in n1. */
-  fromN1<Result>(deed: string, to: readonly [string, number], amount: number): Promise<Result>;
+  fromN1<Result>(action: string, to: readonly [string, number], amount: number): Promise<Result>;
 }
 
 async function measured(mtuBytes: number, work: (place: Place) => Promise<Figure[]>): Promise<Figure[]> {
@@ -60,8 +60,8 @@ async function measured(mtuBytes: number, work: (place: Place) => Promise<Figure
         packetSwitch,
         switched: await serve(wire.nodes[1]!.address),
         direct: await serve(cableAddresses[1]),
-        async fromN1(deed, [host, port], amount) {
-          const client = inside(wire.enter('n1'), [deed, host, String(port), String(amount)]);
+        async fromN1(action, [host, port], amount) {
+          const client = inside(wire.enter('n1'), [action, host, String(port), String(amount)]);
           return JSON.parse(await text(client.stdout!));
         },
       });

@@ -11,11 +11,11 @@ const items = new Map(lines.map((line) => line.split(' ')));
 createServer((socket) => {
   socket.on('error', () => socket.destroy());
   socket.on('data', (line) => {
-    const [deed, key, value] = String(line).trim().split(' ');
-    if (deed === 'set') {
+    const [action, key, value] = String(line).trim().split(' ');
+    if (action === 'set') {
       appendFileSync(file, `${key} ${value}\n`);
       items.set(key, value);
     }
-    socket.end(`${deed === 'set' ? 'ok' : (items.get(key) ?? '')}\n`);
+    socket.end(`${action === 'set' ? 'ok' : (items.get(key) ?? '')}\n`);
   });
 }).listen(port);

@@ -88,9 +88,9 @@ async function liveThrough(
   const observed = recordHistory();
   const history: typeof observed = {
     ...observed,
-    deed(deed) {
-      observed.deed(deed);
-      steps.pass(`deed ${deed.f}`);
+    faultEvent(faultEvent) {
+      observed.faultEvent(faultEvent);
+      steps.pass(`fault event ${faultEvent.f}`);
     },
   };
   // Without a fault it is deploying and ending a cluster that is lived through; with one, all that is between.

@@ -96,7 +96,7 @@ export async function liveAll<Told>(
     }
   }
 
-  /** Whose deed this is: told by what it follows from. */
+  /** Whose action this is: told by what it follows from. */
   function current(): Life {
     const life = lives.length === 1 ? lives[0] : context.getStore();
     if (life === undefined) throw new Error('nobody knows which life this belongs to');
@@ -137,7 +137,7 @@ export async function liveAll<Told>(
   }
 
   /** What takes effect at once. */
-  function deed<Value>(name: string, work: () => Value): Value {
+  function action<Value>(name: string, work: () => Value): Value {
     pass(`before ${name}`);
     done();
     const value = work();
@@ -145,7 +145,7 @@ export async function liveAll<Told>(
     return value;
   }
 
-  process.kill = (pid: number, name?: NodeJS.Signals | number) => deed(`signal ${name}`, () => kill(pid, name));
+  process.kill = (pid: number, name?: NodeJS.Signals | number) => action(`signal ${name}`, () => kill(pid, name));
 
   const spawn = childProcess.spawn as (...given: readonly unknown[]) => childProcess.ChildProcess;
   childProcess.spawn = ((executable: string, words: readonly string[], options: object) => {
@@ -156,7 +156,7 @@ export async function liveAll<Told>(
         .at(-2) ?? executable;
     const life = current();
     const isIdle = program === 'watchdog' && life.withoutWatchdog;
-    return deed(`spawn ${program}`, () => {
+    return action(`spawn ${program}`, () => {
       const child = isIdle ? spawn(...idleWatchdog, options) : spawn(executable, words, options);
       if (program === 'watchdog') life.watchdogs.push(child.pid!);
       if (child.send !== undefined) child.send = told(child.send.bind(child));
@@ -169,7 +169,7 @@ export async function liveAll<Told>(
   function told(send: (...given: never[]) => boolean): childProcess.ChildProcess['send'] {
     return ((...given: readonly unknown[]) => {
       const { ask = 'something' } = given[0] as { readonly ask?: string };
-      return deed(`telling ${ask}`, () => send(...(given as never[])));
+      return action(`telling ${ask}`, () => send(...(given as never[])));
     }) as childProcess.ChildProcess['send'];
   }
 

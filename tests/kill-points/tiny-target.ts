@@ -107,7 +107,7 @@ function writeWhereThereIsSpace(directory: string, size: number): void {
 /** A tiny node reads no file: what one would do that has read of harm is done for it, once. */
 function tinyHarm(directory: string): NonNullable<PreparedTarget['harmOf']> {
   const done = new Set<number>();
-  const deeds: Readonly<Record<string, (index: number, endpoint: string, level: never) => void>> = {
+  const actions: Readonly<Record<string, (index: number, endpoint: string, level: never) => void>> = {
     // The event that it is armed for comes at once.
     'trace.arm': (_, endpoint) => process.kill(Number(pidOf(endpoint)), 'SIGSTOP'),
     'disks.slow'(index, _, { syncMs }: { readonly syncMs: number }) {
@@ -127,7 +127,7 @@ function tinyHarm(directory: string): NonNullable<PreparedTarget['harmOf']> {
     const harm = Object.entries(readHarmFile(harmFileOf(directory, index)));
     for (const [name, { id, level }] of harm.filter(([, one]) => !done.has(one.id))) {
       done.add(id);
-      deeds[name]?.(index, endpoint, level as never);
+      actions[name]?.(index, endpoint, level as never);
     }
     const count = ({ id, to }: MessageRule) => ({ id, to, bytes: 1, effects: 1, heldBytes: 0 });
     return Object.fromEntries(

@@ -1,4 +1,4 @@
-import { type Checker, fail, isDeed, pass } from '@qflow/checkers';
+import { type Checker, fail, isFaultEvent, pass } from '@qflow/checkers';
 import { at, corePlugin, experiment, pause, Registry, register } from '@qflow/core';
 import { simulation } from '@qflow/environments';
 import { qflow } from '@qflow/targets';
@@ -9,7 +9,7 @@ import { folderWith } from './folder.ts';
 const neverPaused: Checker = {
   name: 'never-paused',
   check: ({ events }) =>
-    events.filter(isDeed).some(({ f }) => f === 'pause') ? fail('a node was paused', []) : pass(),
+    events.filter(isFaultEvent).some(({ f }) => f === 'pause') ? fail('a node was paused', []) : pass(),
 };
 const base = experiment({
   name: 'nodes/small',

@@ -31,7 +31,7 @@ export { historyBytes } from './history/bytes.ts';
 export { ednEvents } from './history/edn.ts';
 export { encodeEvent } from './history/encode.ts';
 export type {
-  DeedEvent,
+  FaultEvent,
   History,
   HistoryEvent,
   Json,
@@ -39,7 +39,7 @@ export type {
   OperationEvent,
   PhaseEvent,
 } from './history/history.ts';
-export { isDeed, isNodeEvent, isOperation, isPhase, nodesOf } from './history/history.ts';
+export { isFaultEvent, isNodeEvent, isOperation, isPhase, nodesOf } from './history/history.ts';
 export { MalformedHistory } from './history/malformed.ts';
 export type { Operation } from './history/operations.ts';
 export { linesOf, operations } from './history/operations.ts';

@@ -23,7 +23,7 @@ interface Parts extends Required<Pick<Cluster, 'nodes' | 'processes' | 'disks' |
   /** What this environment alone can do. */
   readonly others?: MeansTable;
   lives(process: ProcessIdentity): boolean;
-  readonly history: Pick<HistoryRecorder, 'deed'>;
+  readonly history: Pick<HistoryRecorder, 'faultEvent'>;
 }
 
 /** All harm of a cluster that the run has started, over the controls that each environment has. */

@@ -90,7 +90,7 @@ test('a node whose disk fails at any write stops before it says anything, and go
     for (let after = 0; after < points / 2; after += 1) {
       const run = diskFailsAt(seed, after, after % 2 === 0, after % 4 < 2);
       const sound = { condition: 'failing', isServed: true, votes: 'pass', agreement: 'pass' };
-      expect(run, `seed ${seed}, deed ${after}`).toEqual(sound);
+      expect(run, `seed ${seed}, action ${after}`).toEqual(sound);
     }
   }
 }, 240_000);

@@ -1,4 +1,4 @@
-import { type HistoryEvent, isDeed, isNodeEvent, linearizable } from '@qflow/checkers';
+import { type HistoryEvent, isFaultEvent, isNodeEvent, linearizable } from '@qflow/checkers';
 import { at, experiment, latency, partition, pause, register, type TimelineEntry, when } from '@qflow/core';
 import { simulation } from '@qflow/environments';
 import { qflow } from '@qflow/targets';
@@ -49,7 +49,7 @@ test.each<readonly [string, readonly TimelineEntry[]]>([
 ])('a node stands still until its pause ends, though it %s', async (_, timeline) => {
   const { events } = await run(timeline);
 
-  const { time } = events.filter(isDeed).find(({ f, phase }) => f === 'pause' && phase === 'proved')!;
+  const { time } = events.filter(isFaultEvent).find(({ f, phase }) => f === 'pause' && phase === 'proved')!;
   const next = events.filter(isNodeEvent).find((event) => event.node === 'n2' && event.time > time)!;
   expect((next.time - time) / 1e6).toBeGreaterThanOrEqual(lastsMs);
 });
@@ -71,7 +71,7 @@ test.each([
 ])('a node that stopped itself for %s goes on behind it', async (_, fault) => {
   const { events } = await run([when('vote', fault, { afterMs: 0, lastsMs })]);
 
-  const [from, to] = events.filter(isDeed).filter(({ f }) => f === 'partition');
+  const [from, to] = events.filter(isFaultEvent).filter(({ f }) => f === 'partition');
   const said = events
     .filter(isNodeEvent)
     .filter(({ node, time }) => node === 'n2' && time > from!.time && time < to!.time);

@@ -1,4 +1,4 @@
-import { type HistoryEvent, isDeed, isNodeEvent, isOperation } from '@qflow/checkers';
+import { type HistoryEvent, isFaultEvent, isNodeEvent, isOperation } from '@qflow/checkers';
 import { crash, type Experiment, experiment, plainConfiguration, rareEvent, when } from '@qflow/core';
 import { simulation } from '@qflow/environments';
 import { configured } from '@qflow/plugin';
@@ -93,7 +93,7 @@ test('a node that is armed for a rare event passes the common ones by', async ()
 
   await runOnce({ experiment: armed, environment: simulation(), target: qflow(), seed: 1, historyEvent });
 
-  const placeOf = (f: string): number => events.findIndex((event) => isDeed(event) && event.f === f);
+  const placeOf = (f: string): number => events.findIndex((event) => isFaultEvent(event) && event.f === f);
   const kindsBefore = (place: number) =>
     events.slice(0, place).flatMap((event) => (isNodeEvent(event) && event.node === 'n1' ? [event.event] : []));
   const kinds = kindsBefore(placeOf('processes.kill')).filter((kind) => kind !== 'armed-stop');

@@ -230,12 +230,12 @@ describe('a rule on one direction of a link', () => {
       { kind: 'packet-loss', share: 0.4, retransmitMs: 10 },
       { kind: 'slow-close', delayMs: 10 },
     );
-    const deed = fc.record({ rule, lasts: fc.integer({ min: 0, max: 60 }), waitMs: fc.integer({ min: 0, max: 20 }) });
+    const action = fc.record({ rule, lasts: fc.integer({ min: 0, max: 60 }), waitMs: fc.integer({ min: 0, max: 20 }) });
     fc.assert(
-      fc.property(fc.integer(), fc.array(deed, { maxLength: 15 }), (seed, deeds) => {
+      fc.property(fc.integer(), fc.array(action, { maxLength: 15 }), (seed, actions) => {
         const { world, heard } = connectedWorld({ seed, transport: { silenceDetectedMs: 1e9 } });
         const sent: string[] = [];
-        for (const { rule: imposed, lasts, waitMs } of deeds) {
+        for (const { rule: imposed, lasts, waitMs } of actions) {
           const { lift } = world.network.impose(0, 1, imposed);
           world.clock.after(lasts, lift);
           sent.push(`0: ${sent.length}`);

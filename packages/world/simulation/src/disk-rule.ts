@@ -1,5 +1,5 @@
 /** What a node may do to its disk. */
-export type DiskDeed = 'open' | 'append' | 'sync' | 'replace' | 'set-aside' | 'read-file';
+export type DiskAction = 'open' | 'append' | 'sync' | 'replace' | 'set-aside' | 'read-file';
 
 /** How a disk is, as plain data. */
 export interface DiskRule {
@@ -19,8 +19,8 @@ export interface DiskRule {
 export interface DiskFailure {
   /** The system's own: `EIO`, `ENOSPC`, `EROFS`. */
   readonly code: string;
-  readonly on: readonly DiskDeed[];
-  /** So many more such deeds still succeed. */
+  readonly on: readonly DiskAction[];
+  /** So many more such actions still succeed. */
   readonly after: number;
   /** Share of those after them that fail. */
   readonly share: number;

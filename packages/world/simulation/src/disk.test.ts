@@ -59,7 +59,7 @@ describe('a disk', () => {
     expect(reopened()).toBe('a,c');
   });
 
-  test('fails after so many deeds, or in a share of them', () => {
+  test('fails after so many actions, or in a share of them', () => {
     const { log } = logOn({ failure: { ...failure, after: 2 } });
     log.append(bytesOf('b'));
     log.append(bytesOf('c'));

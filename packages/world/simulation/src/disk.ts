@@ -1,6 +1,6 @@
 import type { Random, Storage } from '@qflow/ports';
 import { StorageFailed } from '@qflow/ports';
-import { checkDiskRule, type DiskDeed, type DiskRule, soundDisk } from './disk-rule.ts';
+import { checkDiskRule, type DiskAction, type DiskRule, soundDisk } from './disk-rule.ts';
 import type { Fingerprint } from './fingerprint.ts';
 import { fastHash } from './hash.ts';
 import type { Incarnation } from './incarnation.ts';
@@ -26,8 +26,8 @@ export class Disk {
   readonly #fingerprint: Fingerprint;
   #logs = new Map<string, StoredLog>();
   #rule: DiskRule = soundDisk;
-  /** Of the deeds that the rule lets fail, those that were done since it came. */
-  #deeds = 0;
+  /** Of the actions that the rule lets fail, those that were done since it came. */
+  #actions = 0;
   #usedBytes = 0;
   /** When the latest ones began and ended, in turns: each takes the place of the one that was so many before it. */
   readonly #syncs = new Float64Array(2 * keptSyncs);
@@ -46,7 +46,7 @@ export class Disk {
   /** Changes how the disk is from now on; what is not named stays. @throws RangeError */
   set(change: Partial<DiskRule>): void {
     this.#rule = checkDiskRule({ ...this.#rule, ...change });
-    this.#deeds = 'failure' in change ? 0 : this.#deeds;
+    this.#actions = 'failure' in change ? 0 : this.#actions;
   }
 
   /** Unsynced records are lost, all or from a seeded place on: a system may have written some of them in time. */
@@ -186,7 +186,7 @@ export class Disk {
         }
         const opened = openStoredLog(name, log, found !== undefined, life, {
           fingerprint: this.#fingerprint,
-          refuse: (deed) => this.#refuse(name, deed, life),
+          refuse: (action) => this.#refuse(name, action, life),
           takes: (ms) => life.spend(ms),
           syncs: (ms) => this.#sync(life, ms),
           rule: () => this.#rule,
@@ -248,12 +248,12 @@ export class Disk {
     }
   }
 
-  /** @throws StorageFailed when the rule has this deed fail */
-  #refuse(log: string, deed: DiskDeed, life: Incarnation): void {
+  /** @throws StorageFailed when the rule has this action fail */
+  #refuse(log: string, action: DiskAction, life: Incarnation): void {
     const { failure } = this.#rule;
-    if (failure?.on.includes(deed) && life.nowMs < (failure.untilMs ?? Number.POSITIVE_INFINITY)) {
-      this.#deeds += 1;
-      if (this.#deeds > failure.after && (failure.share === 1 || this.#failures.unit() < failure.share)) {
+    if (failure?.on.includes(action) && life.nowMs < (failure.untilMs ?? Number.POSITIVE_INFINITY)) {
+      this.#actions += 1;
+      if (this.#actions > failure.after && (failure.share === 1 || this.#failures.unit() < failure.share)) {
         throw new StorageFailed(log, failure.code);
       }
     }

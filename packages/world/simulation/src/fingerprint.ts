@@ -34,33 +34,33 @@ export class Fingerprint {
   sent(from: number, to: number, message: Uint8Array): void {
     this.#word((from << 16) ^ to);
     const digest = this.#bytes(message);
-    this.#journal?.deed(from, () => `sends ${message.length} bytes to node ${to} (${hex(digest)})`);
+    this.#journal?.action(from, () => `sends ${message.length} bytes to node ${to} (${hex(digest)})`);
   }
 
   appended(node: number, record: Uint8Array): void {
     this.#word((eventKind.append << 16) ^ node);
     const digest = this.#bytes(record);
-    this.#journal?.deed(node, () => `appends ${record.length} bytes (${hex(digest)})`);
+    this.#journal?.action(node, () => `appends ${record.length} bytes (${hex(digest)})`);
   }
 
   synced(node: number, records: number): void {
     this.#word((eventKind.sync << 16) ^ node);
     this.#word(records);
-    this.#journal?.deed(node, () => `syncs ${records} records`);
+    this.#journal?.action(node, () => `syncs ${records} records`);
   }
 
   traced(node: number, event: string, value: Json): void {
     this.#word((eventKind.trace << 16) ^ node);
     this.#text(event);
     this.#json(value);
-    this.#journal?.deed(node, () => `says ${event} ${JSON.stringify(value)}`);
+    this.#journal?.action(node, () => `says ${event} ${JSON.stringify(value)}`);
   }
 
   /** Something done from outside. */
-  deed(name: string, node: number): void {
+  action(name: string, node: number): void {
     this.#word((eventKind.control << 16) ^ node);
     this.#text(name);
-    this.#journal?.deed(node, () => `undergoes ${name}`);
+    this.#journal?.action(node, () => `undergoes ${name}`);
   }
 
   /** 16 hexadecimal digits. */

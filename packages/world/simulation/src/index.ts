@@ -1,7 +1,7 @@
 export { createRandom, type Flapping, type Latency } from '@qflow/links';
 export type { Direction, Ends } from './direction.ts';
 export type { Disk, UnsyncedFate } from './disk.ts';
-export { type DiskDeed, type DiskFailure, type DiskRule, soundDisk } from './disk-rule.ts';
+export { type DiskAction, type DiskFailure, type DiskRule, soundDisk } from './disk-rule.ts';
 export { type Difference, firstDifference } from './first-difference.ts';
 export { fastHash } from './hash.ts';
 export { type ClusterCrypto, idealCrypto, idealVoters } from './ideal-crypto.ts';

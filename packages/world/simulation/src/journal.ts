@@ -34,7 +34,7 @@ export class Journal {
     this.#atMs = atMs;
   }
 
-  deed(node: number, what: () => string): void {
+  action(node: number, what: () => string): void {
     this.#add(`node ${node} ${what()}`);
   }
 

@@ -1,5 +1,5 @@
 import { type Log, StorageCorrupt, StorageFailed } from '@qflow/ports';
-import type { DiskDeed, DiskRule } from './disk-rule.ts';
+import type { DiskAction, DiskRule } from './disk-rule.ts';
 import type { Fingerprint } from './fingerprint.ts';
 import type { Incarnation } from './incarnation.ts';
 import { StoredRecords } from './stored-records.ts';
@@ -15,7 +15,7 @@ interface Under {
   readonly fingerprint: Fingerprint;
   rule(): DiskRule;
   /** @throws StorageFailed */
-  refuse(deed: DiskDeed): void;
+  refuse(action: DiskAction): void;
   takes(ms: number): void;
   /** A sync that takes so long. */
   syncs(ms: number): void;

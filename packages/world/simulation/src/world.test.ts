@@ -129,16 +129,16 @@ describe('links', () => {
 
   test('are whole again after any cuts, crashes, pauses and resets, once all is healed', () => {
     const node = fc.nat(2);
-    const deed = fc.record({
+    const action = fc.record({
       kind: fc.constantFrom('cut', 'heal', 'crash', 'restart', 'pause', 'resume', 'reset'),
       node,
       other: node,
       waitMs: fc.constantFrom(0, 3, 30, 400, 1_500),
     });
     fc.assert(
-      fc.property(fc.integer(), fc.array(deed, { maxLength: 30 }), (seed, deeds) => {
+      fc.property(fc.integer(), fc.array(action, { maxLength: 30 }), (seed, actions) => {
         const { world } = connectedWorld({ seed });
-        for (const { kind, node: one, other, waitMs } of deeds) {
+        for (const { kind, node: one, other, waitMs } of actions) {
           if (kind === 'crash') {
             world.crash(one);
           } else if (kind === 'pause') {

@@ -119,7 +119,7 @@ export interface World {
   runAsync(until: RunUntil, pump: () => Promise<void> | undefined): Promise<Ended>;
 
   readonly eventsExecuted: number;
-  /** Stands for everything that has happened so far: the same seed and the same deeds give the same one. */
+  /** Stands for everything that has happened so far: the same seed and the same actions give the same one. */
   fingerprint(): string;
 }
 
@@ -198,7 +198,7 @@ export function createWorld(settings: WorldSettings): World {
   const crash = (index: NodeIndex, { unsynced = 'lost' }: { unsynced?: UnsyncedFate } = {}): void => {
     const { present, disk, clock } = machine(index);
     if (present !== null) {
-      fingerprint.deed('crash', index);
+      fingerprint.action('crash', index);
       machine(index).present = null;
       present.life.end();
       clock.forgetTheDead();
@@ -258,13 +258,13 @@ export function createWorld(settings: WorldSettings): World {
       if (machine(index).present !== null) {
         throw new Error(`Node ${index} is alive. Crash it before it can restart.`);
       }
-      fingerprint.deed('restart', index);
+      fingerprint.action('restart', index);
       return begin(index);
     },
     pause(index) {
       const { present } = machine(index);
       if (present !== null && present.life.pausedSinceMs === null) {
-        fingerprint.deed('pause', index);
+        fingerprint.action('pause', index);
         present.life.pause();
         network.paused(index);
       }
@@ -272,7 +272,7 @@ export function createWorld(settings: WorldSettings): World {
     resume(index) {
       const { present } = machine(index);
       if (present !== null && present.life.pausedSinceMs !== null) {
-        fingerprint.deed('resume', index);
+        fingerprint.action('resume', index);
         present.life.resume();
         network.reconcile(index);
       }

@@ -1,4 +1,4 @@
-import { type DeedEvent, type History, isDeed, nodesOf } from '../history/history.ts';
+import { type FaultEvent, type History, isFaultEvent, nodesOf } from '../history/history.ts';
 import type { Operation } from '../history/operations.ts';
 
 /**
@@ -30,7 +30,7 @@ export function sizeOfLoss(
  * fault that ended after it. `lostSpanMs` is the longest time from the first to the last lost write of one fault.
  */
 export function lossEvidence(history: History, lost: readonly Operation[], acknowledgedWrites: number) {
-  const faultEnds = history.events.filter((event) => isDeed(event) && event.phase === 'healed');
+  const faultEnds = history.events.filter((event) => isFaultEvent(event) && event.phase === 'healed');
   const spans = new Map<number, { readonly fromNs: number; readonly toNs: number }>();
   for (const { invocation, completion } of lost) {
     const { time } = completion ?? invocation;
@@ -46,21 +46,21 @@ const counted = (count: number): string => count.toLocaleString('en-US');
 
 function nearestHarm(history: History, moments: readonly number[]): string | undefined {
   const startNs = history.events[0]?.time ?? 0;
-  const harms = history.events.filter((event): event is DeedEvent => isDeed(event) && event.phase === 'proved');
-  let nearest: { readonly deed: DeedEvent; readonly atNs: number; readonly distance: number } | undefined;
-  for (const deed of harms) {
-    const atNs = injectedAt(deed, startNs);
+  const harms = history.events.filter((event): event is FaultEvent => isFaultEvent(event) && event.phase === 'proved');
+  let nearest: { readonly faultEvent: FaultEvent; readonly atNs: number; readonly distance: number } | undefined;
+  for (const faultEvent of harms) {
+    const atNs = injectedAt(faultEvent, startNs);
     const distance = Math.min(...moments.map((moment) => Math.abs(moment - atNs)));
-    if (nearest === undefined || distance < nearest.distance) nearest = { deed, atNs, distance };
+    if (nearest === undefined || distance < nearest.distance) nearest = { faultEvent, atNs, distance };
   }
   if (nearest === undefined) return undefined;
-  const { deed, atNs } = nearest;
-  const whom = nodesOf(deed).join(', ');
-  return `${deed.f}${whom === '' ? '' : ` of ${whom}`} ${((atNs - startNs) / 1e9).toFixed(1)} s after the start`;
+  const { faultEvent, atNs } = nearest;
+  const whom = nodesOf(faultEvent).join(', ');
+  return `${faultEvent.f}${whom === '' ? '' : ` of ${whom}`} ${((atNs - startNs) / 1e9).toFixed(1)} s after the start`;
 }
 
 /** Harm is proved a while after it was done. */
-function injectedAt({ value, time }: DeedEvent, startNs: number): number {
+function injectedAt({ value, time }: FaultEvent, startNs: number): number {
   const said = typeof value === 'object' && value !== null && 'injectedAtMs' in value ? value.injectedAtMs : undefined;
   return typeof said === 'number' ? startNs + said * 1e6 : time;
 }

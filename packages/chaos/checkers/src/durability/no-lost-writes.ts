@@ -1,5 +1,5 @@
 import type { Checker } from '../checker.ts';
-import { type History, isDeed } from '../history/history.ts';
+import { type History, isFaultEvent } from '../history/history.ts';
 import { byKey, linesOf, type Operation, operations } from '../history/operations.ts';
 import { fail, inconclusive, pass, type Verdict } from '../verdict.ts';
 import { lostWriteAdvice } from './advice.ts';
@@ -97,7 +97,7 @@ const unseen = 'no client read before the end, and later writes may hide a loss:
 
 /** Whether harm was done, every register was written to after it, and nobody looked in between. */
 function hidesLosses({ events }: History, all: readonly Operation[]): boolean {
-  const healedAt = events.findLastIndex((event) => isDeed(event) && event.phase === 'healed');
+  const healedAt = events.findLastIndex((event) => isFaultEvent(event) && event.phase === 'healed');
   if (healedAt < 0 || all.some(({ f, outcome, phase }) => f === 'read' && outcome === 'ok' && phase !== FINAL_READS)) {
     return false;
   }

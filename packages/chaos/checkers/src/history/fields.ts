@@ -1,4 +1,4 @@
-import type { DeedEvent, HistoryEvent, Json, NodeEvent, OperationEvent, PhaseEvent } from './history.ts';
+import type { FaultEvent, HistoryEvent, Json, NodeEvent, OperationEvent, PhaseEvent } from './history.ts';
 import { MalformedHistory } from './malformed.ts';
 import { timeOf } from './time.ts';
 
@@ -24,7 +24,7 @@ export function eventOf(fields: Fields, line: number): HistoryEvent {
     const phase: PhaseEvent = { index, type: 'phase', phase: text(fields, 'phase', line), time };
     return phase;
   }
-  if (fields.process === 'nemesis' || fields.process === ':nemesis') return deed(fields, index, time, line);
+  if (fields.process === 'nemesis' || fields.process === ':nemesis') return faultEvent(fields, index, time, line);
   return operation(fields, index, time, line);
 }
 
@@ -125,7 +125,7 @@ const textOf = (value: Json): string => (typeof value === 'string' ? value : JSO
 /** Names that come from Clojure may have kept the colon of a keyword. */
 const nameOf = (value: Json): string => textOf(value).replace(/^:/, '');
 
-function deed(fields: Fields, index: number, time: number, line: number): DeedEvent {
+function faultEvent(fields: Fields, index: number, time: number, line: number): FaultEvent {
   // Jepsen's nemesis names no phase: what it writes is a report of having begun something.
   const phase = fields.phase ?? 'invoked';
   if (phase !== 'invoked' && phase !== 'proved' && phase !== 'healed') {

@@ -33,8 +33,8 @@ export interface OperationEvent {
   readonly isAssumed?: true;
 }
 
-/** What the framework did to the system. Each deed stands up to three times: invoked, proved, healed. */
-export interface DeedEvent {
+/** What the framework did to the system. Each fault event stands up to three times: invoked, proved, healed. */
+export interface FaultEvent {
   readonly index: number;
   readonly process: 'nemesis';
   readonly type: 'info';
@@ -63,7 +63,7 @@ export interface PhaseEvent {
   readonly time: number;
 }
 
-export type HistoryEvent = OperationEvent | DeedEvent | NodeEvent | PhaseEvent;
+export type HistoryEvent = OperationEvent | FaultEvent | NodeEvent | PhaseEvent;
 
 /** What had to be assumed or left out to read or judge a history. */
 export interface Note {
@@ -82,12 +82,12 @@ export interface History {
 }
 
 export const isOperation = (event: HistoryEvent): event is OperationEvent =>
-  event.type !== 'event' && event.type !== 'phase' && (event as DeedEvent).process !== 'nemesis';
-export const isDeed = (event: HistoryEvent): event is DeedEvent =>
-  event.type !== 'event' && (event as DeedEvent).process === 'nemesis';
+  event.type !== 'event' && event.type !== 'phase' && (event as FaultEvent).process !== 'nemesis';
+export const isFaultEvent = (event: HistoryEvent): event is FaultEvent =>
+  event.type !== 'event' && (event as FaultEvent).process === 'nemesis';
 
-/** The nodes that a deed `proved` or `healed` names. */
-export function nodesOf({ value }: DeedEvent): readonly string[] {
+/** The nodes that a fault event `proved` or `healed` names. */
+export function nodesOf({ value }: FaultEvent): readonly string[] {
   const nodes = typeof value === 'object' && value !== null && 'nodes' in value ? value.nodes : [];
   return Array.isArray(nodes) ? nodes.filter((node) => typeof node === 'string') : [];
 }

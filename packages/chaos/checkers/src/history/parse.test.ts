@@ -17,7 +17,7 @@ test('reads back what was written', () => {
   }
 });
 
-test('reads deeds, node events and phases among operations', () => {
+test('reads fault events, node events and phases among operations', () => {
   const { events } = parseHistory(
     [
       '{"type":"phase","phase":"harm","time":1,"index":0}',

@@ -22,7 +22,7 @@ test('says how long it took to serve again after harm and after healing', () => 
   });
 });
 
-test('fails with the deed and the first operation that was served, when it came too late', () => {
+test('fails with the fault event and the first operation that was served, when it came too late', () => {
   const history = historyOf('@100 nemesis kill proved', '@200 1 invoke read', '@900 1 ok read 1');
   expect(recovered({ withinMs: 300 }).check(history)).toMatchObject({
     verdict: 'fail',
@@ -44,7 +44,7 @@ test('fails when what was asked was never served in time', () => {
   });
 });
 
-test('is inconclusive without a deed, and without load after it', () => {
+test('is inconclusive without a fault event, and without load after it', () => {
   expect(recovered({ withinMs: 300 }).check(historyOf()).verdict).toBe('inconclusive');
   expect(recovered({ withinMs: 300 }).check(historyOf('nemesis kill invoked')).verdict).toBe('inconclusive');
   expect(recovered({ withinMs: 300 }).check(historyOf('@100 nemesis kill proved'))).toMatchObject({

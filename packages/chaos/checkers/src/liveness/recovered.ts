@@ -1,5 +1,5 @@
 import type { Checker } from '../checker.ts';
-import { type DeedEvent, isDeed, isOperation, nodesOf } from '../history/history.ts';
+import { type FaultEvent, isFaultEvent, isOperation, nodesOf } from '../history/history.ts';
 import { linesOf, type Operation, operations } from '../history/operations.ts';
 import { type Evidence, fail, inconclusive, pass } from '../verdict.ts';
 
@@ -8,11 +8,11 @@ export const LOAD_PAUSED = 'load.pause';
 export const LOAD_RESUMED = 'load.resume';
 
 export interface RecoveredOptions {
-  /** From the moment of the deed to the completion of the first successful operation that was invoked after it. */
+  /** From the moment of the fault event to the completion of the first successful operation that was invoked after it. */
   readonly withinMs: number;
   /** The bound after a healing, where it differs. */
   readonly healedWithinMs?: number;
-  /** Which moments of a deed are followed by a recovery. By default both: proved harm, and the healing of it. */
+  /** Which moments of a fault event are followed by a recovery. By default both: proved harm, and the healing of it. */
   readonly after?: readonly ('proved' | 'healed')[];
   /** With more nodes harmed than this nobody can be served. By default any harm can be recovered from while it lasts. */
   readonly tolerance?: number;
@@ -27,7 +27,7 @@ export interface RecoveredOptions {
  */
 export function recovered(options: RecoveredOptions): Checker {
   const { healedWithinMs = options.withinMs, after = ['proved', 'healed'], tolerance = Infinity } = options;
-  const boundOf = ({ phase }: DeedEvent): number => (phase === 'proved' ? options.withinMs : healedWithinMs);
+  const boundOf = ({ phase }: FaultEvent): number => (phase === 'proved' ? options.withinMs : healedWithinMs);
   return {
     name: 'recovered',
     meaning: 'The system serves again within the bound after each injection and after each heal.',
@@ -43,51 +43,57 @@ export function recovered(options: RecoveredOptions): Checker {
       }),
 
     check(history) {
-      const done = history.events.filter(isDeed);
+      const done = history.events.filter(isFaultEvent);
       // No request can show a recovery in a quiet phase, so its end is judged in place of its faults.
       const turns = done.filter(({ f }) => f === LOAD_PAUSED || f === LOAD_RESUMED);
-      const isQuiet = ({ index }: DeedEvent) => turns.findLast((turn) => turn.index < index)?.f === LOAD_PAUSED;
-      const deeds = done.filter(
-        (deed) => deed.f === LOAD_RESUMED || ((after as readonly string[]).includes(deed.phase) && !isQuiet(deed)),
+      const isQuiet = ({ index }: FaultEvent) => turns.findLast((turn) => turn.index < index)?.f === LOAD_PAUSED;
+      const faultEvents = done.filter(
+        (faultEvent) =>
+          faultEvent.f === LOAD_RESUMED ||
+          ((after as readonly string[]).includes(faultEvent.phase) && !isQuiet(faultEvent)),
       );
-      const hopeless = done.filter((deed) => deed.phase === 'proved' && nodesOf(deed).length > tolerance);
-      if (deeds.length === 0) return inconclusive(`no fault was ${after.join(' or ').replace('proved', 'verified')}`);
+      const hopeless = done.filter(
+        (faultEvent) => faultEvent.phase === 'proved' && nodesOf(faultEvent).length > tolerance,
+      );
+      if (faultEvents.length === 0)
+        return inconclusive(`no fault was ${after.join(' or ').replace('proved', 'verified')}`);
 
       const all = operations(history);
       const answered = all.filter(({ outcome }) => outcome === 'ok').sort((a, b) => endOf(a) - endOf(b));
       const lastTime = history.events.filter(isOperation).reduce((latest, { time }) => Math.max(latest, time), 0);
       const measured: Evidence[] = [];
-      const unjudged: DeedEvent[] = [];
+      const unjudged: FaultEvent[] = [];
 
-      for (const deed of deeds) {
-        const withinMs = boundOf(deed);
-        const first = answered.find(({ invocation }) => invocation.index > deed.index);
-        const tookMs = (time: number) => (time - deed.time) / 1e6;
-        const what = `"${deed.f}" ${deed.phase}`;
+      for (const faultEvent of faultEvents) {
+        const withinMs = boundOf(faultEvent);
+        const first = answered.find(({ invocation }) => invocation.index > faultEvent.index);
+        const tookMs = (time: number) => (time - faultEvent.time) / 1e6;
+        const what = `"${faultEvent.f}" ${faultEvent.phase}`;
         const recoveredMs = first === undefined ? Number.POSITIVE_INFINITY : tookMs(endOf(first));
 
         if (recoveredMs <= withinMs) {
-          measured.push({ f: deed.f, phase: deed.phase, index: deed.index, recoveredMs, withinMs });
+          measured.push({ f: faultEvent.f, phase: faultEvent.phase, index: faultEvent.index, recoveredMs, withinMs });
           continue;
         }
         // The proof of a healing takes time, in which the next harm may have been proved already.
-        if (hopeless.some((harm) => healingOf(harm, done) > deed.index && tookMs(harm.time) <= withinMs)) continue;
-        if (turns.some(({ index, time }) => index > deed.index && tookMs(time) <= withinMs)) continue;
+        if (hopeless.some((harm) => healingOf(harm, done) > faultEvent.index && tookMs(harm.time) <= withinMs))
+          continue;
+        if (turns.some(({ index, time }) => index > faultEvent.index && tookMs(time) <= withinMs)) continue;
         if (first !== undefined) {
           return fail(`after ${what} it took ${show(recoveredMs)} ms to serve again, allowed are ${withinMs} ms`, [
-            { ...deed },
+            { ...faultEvent },
             ...linesOf(first),
           ]);
         }
 
-        const tried = all.find(({ invocation }) => invocation.index > deed.index);
+        const tried = all.find(({ invocation }) => invocation.index > faultEvent.index);
         if (tried !== undefined && tookMs(lastTime) > withinMs) {
           return fail(`after ${what} nothing was served in ${show(tookMs(lastTime))} ms, allowed are ${withinMs} ms`, [
-            { ...deed },
+            { ...faultEvent },
             ...linesOf(tried),
           ]);
         }
-        unjudged.push(deed);
+        unjudged.push(faultEvent);
       }
 
       const [silent] = unjudged;
@@ -101,14 +107,14 @@ export function recovered(options: RecoveredOptions): Checker {
   };
 }
 
-/** The index of the deed that healed a harm. Without one nobody knows that the harm lasted, so its own index counts. */
-const healingOf = (harm: DeedEvent, deeds: readonly DeedEvent[]): number =>
-  deeds.find(
-    (deed) =>
-      deed.phase === 'healed' &&
-      deed.index > harm.index &&
-      deed.f === harm.f &&
-      String(nodesOf(deed)) === String(nodesOf(harm)),
+/** The index of the fault event that healed a harm. Without one nobody knows that the harm lasted, so its own index counts. */
+const healingOf = (harm: FaultEvent, faultEvents: readonly FaultEvent[]): number =>
+  faultEvents.find(
+    (faultEvent) =>
+      faultEvent.phase === 'healed' &&
+      faultEvent.index > harm.index &&
+      faultEvent.f === harm.f &&
+      String(nodesOf(faultEvent)) === String(nodesOf(harm)),
   )?.index ?? harm.index;
 
 const endOf = (operation: Operation): number => operation.completion?.time ?? Number.POSITIVE_INFINITY;

@@ -1,4 +1,4 @@
-import type { DeedEvent, History, HistoryEvent, Json } from '../history/history.ts';
+import type { FaultEvent, History, HistoryEvent, Json } from '../history/history.ts';
 import { historyFrom } from '../history/parse.ts';
 
 /**
@@ -18,7 +18,7 @@ export function historyOf(...lines: readonly string[]): History {
     if (who === 'phase') return { index, type: 'phase', phase: what, time };
     if (who === 'nemesis') {
       const value = rest.length === 0 ? null : jsonOf(rest.join(' '));
-      return { index, process: 'nemesis', type: 'info', f: what, value, phase: f as DeedEvent['phase'], time };
+      return { index, process: 'nemesis', type: 'info', f: what, value, phase: f as FaultEvent['phase'], time };
     }
     if (!/^\d+$/.test(who)) {
       const node = who.replace('~', '');

@@ -2,7 +2,7 @@ import type { History, Json, OperationEvent } from '../history/history.ts';
 
 type Step = readonly [f: string, key: Json, value: Json];
 
-interface Deed {
+interface Action {
   readonly process: number;
   steps: readonly Step[];
   outcome: string;
@@ -39,40 +39,40 @@ const NAMES = [
  */
 export function keptByForce(history: History): Kept {
   const none = Object.fromEntries(NAMES.map((name) => [name, false])) as Kept;
-  const deeds = deedsOf(history);
+  const actions = actionsOf(history);
   const name = (value: Json) => JSON.stringify(value);
 
   /** Elements of a read; of a register, the one value. */
   const elements = (value: Json): readonly Json[] => (Array.isArray(value) ? value : value === null ? [] : [value]);
-  const isList = deeds.some(({ steps }) => steps.some(([f]) => f === 'append'));
+  const isList = actions.some(({ steps }) => steps.some(([f]) => f === 'append'));
 
   // Who wrote what, and whether it was the writer's last word on the key.
   const writerOf = new Map<string, number>();
   const isLast = new Set<string>();
-  deeds.forEach(({ steps }, deed) => {
+  actions.forEach(({ steps }, action) => {
     const last = new Map<string, string>();
     for (const [f, key, value] of steps) {
       if (f === 'r') continue;
-      writerOf.set(`${name(key)} ${name(value)}`, deed);
+      writerOf.set(`${name(key)} ${name(value)}`, action);
       last.set(name(key), `${name(key)} ${name(value)}`);
     }
     for (const place of last.values()) isLast.add(place);
   });
 
   const seen = new Set<number>();
-  for (const { steps, outcome } of deeds) {
+  for (const { steps, outcome } of actions) {
     if (outcome !== 'ok') continue;
     for (const [f, key, value] of steps) {
       if (f !== 'r') continue;
       for (const element of elements(value)) seen.add(writerOf.get(`${name(key)} ${name(element)}`) ?? -1);
     }
   }
-  const isThere = deeds.map(({ outcome }, deed) => outcome === 'ok' || (outcome === 'info' && seen.has(deed)));
+  const isThere = actions.map(({ outcome }, action) => outcome === 'ok' || (outcome === 'info' && seen.has(action)));
 
   let isInternal = true;
   const sights: Sight[] = [];
   const orders = new Map<string, readonly string[]>();
-  for (const [reader, { steps, outcome }] of deeds.entries()) {
+  for (const [reader, { steps, outcome }] of actions.entries()) {
     if (outcome !== 'ok') continue;
     const own = new Map<string, Json[]>();
     const before = new Map<string, string>();
@@ -93,7 +93,7 @@ export function keptByForce(history: History): Kept {
 
       const places = told.map((element) => `${key} ${name(element)}`);
       if (places.some((place) => !writerOf.has(place))) return none;
-      if (places.some((place) => deeds[writerOf.get(place)!]!.outcome === 'fail')) return none;
+      if (places.some((place) => actions[writerOf.get(place)!]!.outcome === 'fail')) return none;
       const known = orders.get(key) ?? [];
       const [shorter, longer] = known.length < places.length ? [known, places] : [places, known];
       if (isList && shorter.some((place, index) => longer[index] !== place)) return none;
@@ -109,11 +109,11 @@ export function keptByForce(history: History): Kept {
     }
   }
 
-  const there = deeds.flatMap((_, deed) => (isThere[deed] ? [deed] : []));
+  const there = actions.flatMap((_, action) => (isThere[action] ? [action] : []));
   const arrangements = permutations(there);
-  const writes = (deed: number, key: string) =>
-    deeds[deed]!.steps.some(([f, other]) => f !== 'r' && name(other) === key);
-  const follows = (one: number, other: number) => one < other && deeds[one]!.process === deeds[other]!.process;
+  const writes = (action: number, key: string) =>
+    actions[action]!.steps.some(([f, other]) => f !== 'r' && name(other) === key);
+  const follows = (one: number, other: number) => one < other && actions[one]!.process === actions[other]!.process;
   const reads = (reader: number, writer: number) =>
     sights.some((sight) => sight.reader === reader && sight.writer === writer);
   const pairs = there.flatMap((one) => there.map((other) => [one, other] as const));
@@ -123,11 +123,11 @@ export function keptByForce(history: History): Kept {
   if (isList) {
     for (const [key, order] of orders) {
       const writers = order.map((place) => writerOf.get(place)!);
-      for (const deed of there) {
-        const isUnseen = deeds[deed]!.steps.some(
+      for (const action of there) {
+        const isUnseen = actions[action]!.steps.some(
           ([f, other, value]) => f === 'append' && name(other) === key && !order.includes(`${key} ${name(value)}`),
         );
-        if (isUnseen) for (const writer of writers) if (writer !== deed) told.push([writer, deed]);
+        if (isUnseen) for (const writer of writers) if (writer !== action) told.push([writer, action]);
       }
       writers.forEach((one, at) => {
         for (const other of writers.slice(at + 1)) if (one !== other) told.push([one, other]);
@@ -156,8 +156,8 @@ export function keptByForce(history: History): Kept {
     return arrangements.some((order) => needed.every(([one, other]) => order.indexOf(one) < order.indexOf(other)));
   };
   const nothing = () => false;
-  const seenBefore = (writer: number, deed: number) =>
-    there.some((other) => follows(other, deed) && reads(other, writer));
+  const seenBefore = (writer: number, action: number) =>
+    there.some((other) => follows(other, action) && reads(other, writer));
 
   return {
     'read-committed': canBe(nothing, nothing),
@@ -167,11 +167,11 @@ export function keptByForce(history: History): Kept {
     'monotonic-reads': canBe(nothing, (writer, { reader }) => seenBefore(writer, reader)),
     'read-your-writes': canBe(nothing, (writer, { reader }) => follows(writer, reader)),
     'monotonic-writes': canBe(
-      (one, other) => follows(one, other) && isWriter(deeds[one]!) && isWriter(deeds[other]!),
+      (one, other) => follows(one, other) && isWriter(actions[one]!) && isWriter(actions[other]!),
       (writer, { reader }) => there.some((other) => follows(writer, other) && reads(reader, other)),
     ),
     'writes-follow-reads': canBe(
-      (one, other) => isWriter(deeds[other]!) && seenBefore(one, other),
+      (one, other) => isWriter(actions[other]!) && seenBefore(one, other),
       (writer, { reader }) =>
         there.some((other) => reads(reader, other) && (reads(other, writer) || seenBefore(writer, other))),
     ),
@@ -194,7 +194,7 @@ export function keptByForce(history: History): Kept {
           one !== other &&
           (reads(other, one) ||
             (order.indexOf(one) < order.indexOf(other) &&
-              deeds[one]!.steps.some(([f, key]) => f !== 'r' && writes(other, name(key))))),
+              actions[one]!.steps.some(([f, key]) => f !== 'r' && writes(other, name(key))))),
       );
       const missed = pairs.filter(([reader, over]) =>
         sights.some(
@@ -211,26 +211,26 @@ export function keptByForce(history: History): Kept {
       for (const middle of there)
         for (const [a, b] of pairs)
           if (steps.has(`${a} ${middle}`) && steps.has(`${middle} ${b}`)) steps.add(`${a} ${b}`);
-      return there.every((deed) => !steps.has(`${deed} ${deed}`));
+      return there.every((action) => !steps.has(`${action} ${action}`));
     });
   }
 }
 
-const isWriter = ({ steps }: Deed): boolean => steps.some(([f]) => f !== 'r');
+const isWriter = ({ steps }: Action): boolean => steps.some(([f]) => f !== 'r');
 
-function deedsOf(history: History): readonly Deed[] {
-  const open = new Map<number, Deed>();
-  const all: Deed[] = [];
+function actionsOf(history: History): readonly Action[] {
+  const open = new Map<number, Action>();
+  const all: Action[] = [];
   for (const { process, type, value } of history.events as readonly OperationEvent[]) {
     if (type === 'invoke') {
-      const deed = { process, steps: value as unknown as readonly Step[], outcome: 'info' };
-      open.set(process, deed);
-      all.push(deed);
+      const action = { process, steps: value as unknown as readonly Step[], outcome: 'info' };
+      open.set(process, action);
+      all.push(action);
       continue;
     }
-    const deed = open.get(process)!;
-    deed.outcome = type;
-    if (type === 'ok') deed.steps = value as unknown as readonly Step[];
+    const action = open.get(process)!;
+    action.outcome = type;
+    if (type === 'ok') action.steps = value as unknown as readonly Step[];
   }
   return all;
 }

@@ -50,7 +50,7 @@ export function followContainer(
       );
     }
     const cause = latest.State.OOMKilled ? ', out of memory' : '';
-    const hint = exitCode === 0 && request.history.deeds() === 0 ? ` ${jobHint}` : '';
+    const hint = exitCode === 0 && request.history.injectionCount() === 0 ? ` ${jobHint}` : '';
     const how = `it ended with exit code ${exitCode}${cause}${hint}`;
     const value = { exitCode, signal: null, ...(isUnexpected && { unexpected: how + (await logs.quote(id, time)) }) };
     request.history.nodeEvent({ node: node.name, event: 'process-exited', value, honest: true, time });

@@ -18,7 +18,7 @@ export function lifecycle(
   const of = ({ index }: ClusterNode): Container => containers[index]!;
   const state = async (node: ClusterNode) => stateOf(await of(node).refresh());
   const record = (action: string, node: ClusterNode): void =>
-    request.history.deed({
+    request.history.faultEvent({
       f: `processes.${action}`,
       value: { node: node.name, process: { ...of(node).identity() } },
       phase: 'invoked',

@@ -53,7 +53,7 @@ export interface RunClock {
 
 /**
  * A running cluster. The optional members are controls: what an environment can do to it.
- * A control writes its deed into the history itself (phase `invoked`): the record is of deeds, not of claims.
+ * A control writes its fault event into the history itself (phase `invoked`): the record is of fault events, not of claims.
  */
 export interface Cluster extends ReleasedClusterControls {
   readonly nodes: readonly ClusterNode[];

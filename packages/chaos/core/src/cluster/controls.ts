@@ -7,7 +7,7 @@ import type { ClusterNode } from './node.ts';
 import type { ReleasedDiskControls } from './released-members.ts';
 import type { Lift } from './undo.ts';
 
-// A control writes each of its deeds into the history, phase `invoked`: `f` is the name of the capability that it uses
+// A control writes each of its fault events into the history, phase `invoked`: `f` is the name of the capability that it uses
 // (`processes.kill`, `processes.restart` for `start`, `disks.wipe`, `trace.arm`, …), `value` is `{node, …}`. Links write
 // `links.cut`, `links.delay`, … with `{rule, links, …}`, and `links.remove` with `{rule}`.
 

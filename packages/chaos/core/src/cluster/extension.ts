@@ -31,7 +31,7 @@ export interface Extension {
 
 /** The services of an environment to an extension. */
 export interface ExtensionHost extends Required<Pick<Cluster, 'nodes' | 'clock' | 'client' | 'disks'>> {
-  readonly history: Pick<HistoryRecorder, 'deed'>;
+  readonly history: Pick<HistoryRecorder, 'faultEvent'>;
   /** Tells nodes to inject a fault into themselves: through `harmFile`, or `InProcessNode.harmed`. */
   selfInjected(capability: string): Means;
   /** Absent in simulation. */

@@ -44,7 +44,7 @@ interface Parts {
   identityOf(node: ClusterNode): ProcessIdentity;
   /** Whether exactly this process is there still. */
   lives(process: ProcessIdentity): boolean;
-  readonly history: Pick<HistoryRecorder, 'deed'>;
+  readonly history: Pick<HistoryRecorder, 'faultEvent'>;
 }
 
 export function harming({ means, added = [], identityOf, lives, history }: Parts): Harming {
@@ -62,7 +62,7 @@ export function harming({ means, added = [], identityOf, lives, history }: Parts
         throw new Error(`${node.name} does not run, so ${name} cannot be done to it`);
       }
       const more = await meansFor(name).apply?.(node, schema.parse(level) as never);
-      history.deed({
+      history.faultEvent({
         f: name,
         value: { node: node.name, ...(level as Record<string, Json>), ...more },
         phase: 'invoked',
@@ -88,7 +88,7 @@ export function harming({ means, added = [], identityOf, lives, history }: Parts
       }
       const ends = (harmNamed(name, added) as LastingHarm | undefined)?.ends;
       const begins = (more?: Readonly<Record<string, Json>>): void => {
-        if (ends !== undefined) history.deed({ f: ends, value: { node: on, ...more }, phase: 'invoked' });
+        if (ends !== undefined) history.faultEvent({ f: ends, value: { node: on, ...more }, phase: 'invoked' });
       };
       await meansFor(name).lift(on, begins, lifted);
     },

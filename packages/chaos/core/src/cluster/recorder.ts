@@ -1,4 +1,4 @@
-import type { DeedEvent, History, NodeEvent, OperationEvent, PhaseEvent } from '@qflow/checkers';
+import type { FaultEvent, History, NodeEvent, OperationEvent, PhaseEvent } from '@qflow/checkers';
 import type { RunClock } from './cluster.ts';
 
 type Unnumbered<Event> = Omit<Event, 'index'>;
@@ -13,9 +13,9 @@ export interface HistoryRecorder {
 
   /** Adds the index; a time that is absent is now. */
   operation(event: Omit<Unnumbered<OperationEvent>, 'time'> & { readonly time?: number }): void;
-  deed(event: Omit<Unnumbered<DeedEvent>, 'time' | 'process' | 'type'>): void;
-  /** How many deeds were done so far: what is claimed, and did none, was not done. */
-  deeds(): number;
+  faultEvent(event: Omit<Unnumbered<FaultEvent>, 'time' | 'process' | 'type'>): void;
+  /** The number of invoked fault events so far. A fault that adds none has not been injected. */
+  injectionCount(): number;
   /** Node events carry the time that the node gave them, on the same clock. */
   nodeEvent(event: Omit<Unnumbered<NodeEvent>, 'type'>): void;
   phase(phase: PhaseEvent['phase']): void;

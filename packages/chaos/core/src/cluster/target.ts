@@ -146,7 +146,7 @@ export interface PreparedTarget {
   setUp?(endpoints: readonly (string | null)[]): Promise<void>;
   /** Adds to `Cluster.controls`. An endpoint leads past every fault, and is null while its node is down. */
   controls?(
-    history: Pick<HistoryRecorder, 'deed'>,
+    history: Pick<HistoryRecorder, 'faultEvent'>,
     endpointOf: (node: ClusterNode) => string | null,
   ): Readonly<Record<string, unknown>>;
   /** Called when the cluster has stopped. A promise is awaited. */

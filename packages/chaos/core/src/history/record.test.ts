@@ -14,7 +14,7 @@ test('numbers events in order, stamps them, and hands each on as a line', () => 
   history.phase('baseline');
   time.ns = 20;
   history.operation(invoke);
-  history.deed({ f: 'crash', phase: 'proved', value: { nodes: ['n1'] } });
+  history.faultEvent({ f: 'crash', phase: 'proved', value: { nodes: ['n1'] } });
   history.nodeEvent({ node: 'n1', event: 'vote', value: {}, honest: true, time: 15 });
 
   const { events } = history.frozen();

@@ -1,9 +1,9 @@
-import type { DeedEvent, History, HistoryEvent, NodeEvent, OperationEvent, PhaseEvent } from '@qflow/checkers';
+import type { FaultEvent, History, HistoryEvent, NodeEvent, OperationEvent, PhaseEvent } from '@qflow/checkers';
 import type { HistoryRecorder } from '../cluster/recorder.ts';
 
 type Timed =
   | Omit<OperationEvent, 'index'>
-  | Omit<DeedEvent, 'index'>
+  | Omit<FaultEvent, 'index'>
   | Omit<NodeEvent, 'index'>
   | Omit<PhaseEvent, 'index'>;
 
@@ -22,7 +22,7 @@ export function recordHistory(sink?: (line: string) => void, hear?: (event: Hist
   const early: (Timed & { time: number })[] = [];
   let clock: { nowNs(): number } | undefined;
   let startNs = 0;
-  let deeds = 0;
+  let injectionCount = 0;
   let frozen: History | undefined;
 
   const add = (event: Timed): void => {
@@ -49,11 +49,11 @@ export function recordHistory(sink?: (line: string) => void, hear?: (event: Hist
     },
     startNs: () => startNs,
     operation: (event) => add({ ...event, time: event.time ?? now() }),
-    deed(event) {
-      if (event.phase === 'invoked') deeds += 1;
+    faultEvent(event) {
+      if (event.phase === 'invoked') injectionCount += 1;
       add({ process: 'nemesis', type: 'info', ...event, time: now() });
     },
-    deeds: () => deeds,
+    injectionCount: () => injectionCount,
     nodeEvent: (event) => add({ type: 'event', ...event }),
     phase: (phase) => add({ type: 'phase', phase, time: now() }),
     soFar: () => ({ events }),

@@ -1,9 +1,9 @@
-import { type DeedEvent, type History, type HistoryEvent, isDeed, isPhase, nodesOf } from '@qflow/checkers';
+import { type FaultEvent, type History, type HistoryEvent, isFaultEvent, isPhase, nodesOf } from '@qflow/checkers';
 
 /** From one event of a history to another, by their places in it. */
 export interface Window {
-  /** The deed that began it. */
-  readonly deed: DeedEvent;
+  /** The fault event that began it. */
+  readonly faultEvent: FaultEvent;
   /** Nodes that are harmed in it. */
   readonly harmed: ReadonlySet<string>;
   readonly fromIndex: number;
@@ -24,8 +24,8 @@ export function harmWindows({ events }: History): readonly Window[] {
   const rules = new Map<unknown, string>();
   /** Cuts that are gone, and whose healing is not proved. */
   let doubts = 0;
-  let waiting: DeedEvent | null = null;
-  let open: Pick<Window, 'deed' | 'harmed' | 'fromIndex' | 'fromNs'> | null = null;
+  let waiting: FaultEvent | null = null;
+  let open: Pick<Window, 'faultEvent' | 'harmed' | 'fromIndex' | 'fromNs'> | null = null;
 
   const close = ({ index, time }: HistoryEvent): void => {
     if (open !== null) windows.push({ ...open, toIndex: index, toNs: time });
@@ -33,7 +33,7 @@ export function harmWindows({ events }: History): readonly Window[] {
   };
   for (const event of events) {
     if (isPhase(event) && event.phase === 'heal') close(event);
-    if (!isDeed(event)) continue;
+    if (!isFaultEvent(event)) continue;
     if (event.phase === 'invoked') {
       if (event.f === 'round.end') close(event);
       else if (event.f !== 'links.remove') rules.set(ruleOf(event), event.f);
@@ -53,7 +53,7 @@ export function harmWindows({ events }: History): readonly Window[] {
     if (isProved) waiting = event;
     else if (names.length === 0) waiting = null;
     if (waiting === null || doubts > 0) continue;
-    open = { deed: waiting, harmed: new Set(names), fromIndex: event.index, fromNs: event.time };
+    open = { faultEvent: waiting, harmed: new Set(names), fromIndex: event.index, fromNs: event.time };
     waiting = null;
   }
   const last = events.at(-1);
@@ -61,7 +61,7 @@ export function harmWindows({ events }: History): readonly Window[] {
   return windows;
 }
 
-const ruleOf = ({ value }: DeedEvent): unknown => (value as { readonly rule?: unknown } | null)?.rule;
+const ruleOf = ({ value }: FaultEvent): unknown => (value as { readonly rule?: unknown } | null)?.rule;
 
 /** A time in which links were cut, whatever else was done to nodes meanwhile. */
 export interface Partition extends Window {
@@ -71,19 +71,23 @@ export interface Partition extends Window {
 
 /** The windows in which a partition keeps some nodes from every quorum: these are `harmed`, and no others. */
 export function partitionsOf({ events }: History): readonly Partition[] {
-  const isOther = (event: HistoryEvent): event is DeedEvent =>
-    isDeed(event) && event.phase !== 'invoked' && event.f !== 'partition';
+  const isOther = (event: HistoryEvent): event is FaultEvent =>
+    isFaultEvent(event) && event.phase !== 'invoked' && event.f !== 'partition';
   const others = events.filter(isOther);
-  const outlasts = (proved: DeedEvent, node: string, { fromIndex }: Window): boolean =>
-    !others.some((deed) => {
-      const isBefore = deed.index > proved.index && deed.index < fromIndex;
-      return deed.f === proved.f && deed.phase === 'healed' && isBefore && nodesOf(deed).includes(node);
+  const outlasts = (proved: FaultEvent, node: string, { fromIndex }: Window): boolean =>
+    !others.some((faultEvent) => {
+      const isBefore = faultEvent.index > proved.index && faultEvent.index < fromIndex;
+      return (
+        faultEvent.f === proved.f && faultEvent.phase === 'healed' && isBefore && nodesOf(faultEvent).includes(node)
+      );
     });
   return harmWindows({ events: events.filter((event) => !isOther(event)) })
     .filter(({ harmed }) => harmed.size > 0)
     .map((window) => {
       const begun = others.filter(({ phase, index }) => phase === 'proved' && index < window.toIndex);
-      const also = begun.flatMap((deed) => nodesOf(deed).filter((node) => outlasts(deed, node, window)));
+      const also = begun.flatMap((faultEvent) =>
+        nodesOf(faultEvent).filter((node) => outlasts(faultEvent, node, window)),
+      );
       return { ...window, alsoHarmed: new Set(also) };
     });
 }

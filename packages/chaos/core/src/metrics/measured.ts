@@ -1,6 +1,6 @@
 import {
   type History,
-  isDeed,
+  isFaultEvent,
   isNodeEvent,
   isOperation,
   isPhase,
@@ -57,7 +57,7 @@ export function measured(history: History, startNs: number): Measured {
     phases: phaseSpans(history, atMs),
     harms: provedHarms(history, atMs),
     healedAtMs: history.events
-      .filter((event) => isDeed(event) && event.phase === 'healed')
+      .filter((event) => isFaultEvent(event) && event.phase === 'healed')
       .map(({ time }) => atMs(time)),
     nodeEvents: history.events
       .filter(isNodeEvent)
@@ -100,7 +100,7 @@ const harmSchema = z.object({ nodes: z.array(z.string()), injectedAtMs: z.number
 
 function provedHarms(history: History, atMs: (time: number) => number): readonly Harm[] {
   return history.events
-    .filter(isDeed)
+    .filter(isFaultEvent)
     .filter(({ phase }) => phase === 'proved')
     .map(({ f, value, time }): Harm => {
       const told = harmSchema.safeParse(value).data;

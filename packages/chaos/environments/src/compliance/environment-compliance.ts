@@ -55,7 +55,7 @@ export function environmentCompliance(
     }
     const crashes = ['processes.kill', 'processes.restart'] as const;
 
-    const deeds = () => history.events.filter((event) => event.process === 'nemesis');
+    const faultEvents = () => history.events.filter((event) => event.process === 'nemesis');
     const events = (event: string, node: ClusterNode) =>
       history.events.filter((entry) => entry.event === event && entry.node === node.name);
     const say = (node: ClusterNode, value: string, withinMs = 2_000) =>
@@ -127,7 +127,7 @@ export function environmentCompliance(
       }
       await untilSeen(whole);
       expect(await cluster.residue()).toEqual([]);
-      const names = deeds().map(({ f }) => f);
+      const names = faultEvents().map(({ f }) => f);
       expect(names).toEqual(expect.arrayContaining(offered.flatMap(({ name, ends }) => [name, ends])));
     }, 60_000);
 
@@ -148,7 +148,7 @@ export function environmentCompliance(
       await untilSeen(whole);
       const heights = (await cluster.observe(2_000)).map(({ height }) => height);
       expect(heights).toEqual([3, 6, 3, 3]);
-      expect(deeds()).toMatchObject([
+      expect(faultEvents()).toMatchObject([
         { f: 'processes.kill', value: { node: 'n2' }, phase: 'invoked' },
         { f: 'processes.restart', value: { node: 'n2' }, phase: 'invoked' },
       ]);
@@ -172,7 +172,7 @@ export function environmentCompliance(
       // A supervisor may have restarted the node already, so `start` only waits for it there.
       if (isSupervised) await cluster.processes!.start(second);
       else await expect(cluster.processes!.start(second)).rejects.toThrow('n2 is running');
-      expect(deeds()).toHaveLength(1);
+      expect(faultEvents()).toHaveLength(1);
     });
 
     test('pauses a node without ending it, tells so as residue, and resumes it', async (context) => {
@@ -260,7 +260,7 @@ export function environmentCompliance(
       for (const damage of ['wipe', 'tear', 'flip'] as const) {
         await expect(cluster.disks![damage](cluster.nodes[0]!)).rejects.toThrow('The disk of n1 is left as it is');
       }
-      expect(deeds()).toEqual([]);
+      expect(faultEvents()).toEqual([]);
     });
 
     test('slows the syncs of a node, until that is undone', async (context) => {
@@ -282,7 +282,7 @@ export function environmentCompliance(
       const quick = await nextTookMs();
       expect(quick).toHaveLength(1);
       expect(quick[0]).toBeLessThan(298);
-      expect(deeds()[0]).toMatchObject({ f: 'disks.slow', value: { node: 'n1', syncMs: 300 }, phase: 'invoked' });
+      expect(faultEvents()[0]).toMatchObject({ f: 'disks.slow', value: { node: 'n1', syncMs: 300 }, phase: 'invoked' });
     });
 
     test('a node whose disk is full promises nothing, until it has space again', async (context) => {
@@ -340,7 +340,7 @@ export function environmentCompliance(
         // Nodes without events, such as containers, speak through their logs.
         await until(async () => (await cluster.logs!(node)).some(({ text }) => text.includes('"two"')));
         const said = (await cluster.logs!(node)).filter(({ text }) => /"(one|two)"/.test(text));
-        expect(said.map(({ timeNs }) => timeNs > deeds()[0]!.time)).toEqual([false, true]);
+        expect(said.map(({ timeNs }) => timeNs > faultEvents()[0]!.time)).toEqual([false, true]);
         return;
       }
       await cluster.stop();
@@ -353,7 +353,7 @@ export function environmentCompliance(
       const times = ['started', 'said'].flatMap((event) => events(event, node).map(({ time }) => time));
       const [started, restarted, one, two] = times as [number, number, number, number];
       expect([started, one, restarted, two]).toEqual([...times].sort((a, b) => a - b));
-      const [kill] = deeds().map(({ time }) => time) as [number];
+      const [kill] = faultEvents().map(({ time }) => time) as [number];
       expect(one < kill && kill <= restarted).toBe(true);
     });
 

@@ -16,7 +16,7 @@ import { type Sidecar, type SidecarHost, sidecarPool } from './sidecars.ts';
 import { addressOn } from './topology.ts';
 
 export interface ContainerNetwork extends SidecarHost {
-  readonly history: Pick<HistoryRecorder, 'deed' | 'nodeEvent'>;
+  readonly history: Pick<HistoryRecorder, 'faultEvent' | 'nodeEvent'>;
   /** The rules of this node have ended early, with its sidecar. */
   onLost(node: string, reason: string): void;
 }
@@ -132,13 +132,13 @@ export function containerLinks(network: ContainerNetwork): ContainerLinks {
       rules.set(id, { ...applied, rule });
       await synchronize();
       const value = { rule: id, links: plain(links), what: { ...rule } as never };
-      history.deed({ f: `links.${rule.kind}`, value, phase: 'invoked' });
+      history.faultEvent({ f: `links.${rule.kind}`, value, phase: 'invoked' });
     },
 
     async remove(id) {
       const links = rules.get(id)?.links;
       rules.delete(id);
-      if (links) history.deed({ f: 'links.remove', value: { rule: id, links: plain(links) }, phase: 'invoked' });
+      if (links) history.faultEvent({ f: 'links.remove', value: { rule: id, links: plain(links) }, phase: 'invoked' });
       await synchronize();
     },
 

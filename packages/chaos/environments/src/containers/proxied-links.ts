@@ -22,12 +22,12 @@ export const needsProxies = ({ needs = [] }: Pick<DeployRequest, 'needs'>): bool
 export function withProxies(
   packets: LinkControl & { readonly calls: CallControl },
   proxies: CallProxies,
-  history: Pick<HistoryRecorder, 'deed'>,
+  history: Pick<HistoryRecorder, 'faultEvent'>,
 ): LinkControl {
   const agents = [...proxies.callers.values()];
   const applied = new Map<string, AppliedRule>();
   const record = (f: string, { id, links }: AppliedRule, more = {}): void =>
-    history.deed({
+    history.faultEvent({
       f,
       value: { rule: id, links: links.map(({ from, to }) => ({ from, to })), ...more },
       phase: 'invoked',

@@ -24,7 +24,7 @@ test.each([
     volume: { path: join(directory, 'data') },
     specification: { logFile, logRecords },
   };
-  const disks = diskControl(() => process as unknown as NodeProcess, directory, { deed: () => undefined });
+  const disks = diskControl(() => process as unknown as NodeProcess, directory, { faultEvent: () => undefined });
 
   for (const damage of ['tear', 'flip'] as const) {
     await writeFile(logFile, log);

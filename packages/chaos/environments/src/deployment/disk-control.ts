@@ -12,7 +12,7 @@ import { reachedOn } from './volume.ts';
 export function diskControl(
   nodeOf: (node: ClusterNode) => NodeProcess,
   directory: string,
-  history: Pick<HistoryRecorder, 'deed'>,
+  history: Pick<HistoryRecorder, 'faultEvent'>,
 ): DiskControl {
   function idle(node: ClusterNode): NodeProcess {
     const found = nodeOf(node);
@@ -67,13 +67,13 @@ export function diskControl(
     return read;
   }
 
-  const deed = (f: string, node: ClusterNode, more: Readonly<Record<string, number | string>> = {}) =>
-    history.deed({ f, value: { node: node.name, ...more }, phase: 'invoked' });
+  const recordEvent = (f: string, node: ClusterNode, more: Readonly<Record<string, number | string>> = {}) =>
+    history.faultEvent({ f, value: { node: node.name, ...more }, phase: 'invoked' });
 
   return {
     async wipe(node) {
       await idle(node).volume.wipe();
-      deed('disks.wipe', node);
+      recordEvent('disks.wipe', node);
     },
 
     async tear(node, which) {
@@ -82,7 +82,7 @@ export function diskControl(
       // More than was ever acknowledged, cut off: what was synced before stays whole, as it does in a crash.
       const half = log.subarray(start, start + Math.max(1, (end - start) >> 1));
       await writeFile(path, Buffer.concat([log.subarray(0, end), half]));
-      deed('disks.tear', node, { atByte: end, bytes: half.length, ...namedIn(path, which) });
+      recordEvent('disks.tear', node, { atByte: end, bytes: half.length, ...namedIn(path, which) });
     },
 
     async flip(node, which) {
@@ -91,7 +91,7 @@ export function diskControl(
       const atByte = start + ((end - start) >> 1);
       log[atByte]! ^= 1;
       await writeFile(path, log);
-      deed('disks.flip', node, { atByte, ...namedIn(path, which) });
+      recordEvent('disks.flip', node, { atByte, ...namedIn(path, which) });
     },
 
     async hasRecordsFor(node, damage, which) {
@@ -141,7 +141,7 @@ export function diskControl(
   };
 }
 
-/** The deed names a log only where it was asked for among others. */
+/** The fault event names a log only where it was asked for among others. */
 const namedIn = (path: string, which: number | undefined) => (which === undefined ? {} : { log: basename(path) });
 
 async function namesIn(directory: string): Promise<readonly string[]> {

@@ -26,7 +26,7 @@ interface Parts {
   readonly told: Pick<SelfHarm, 'set' | 'account'>;
   /** Undefined where the target's nodes cannot be asked. */
   readonly asked: MessageProbes | undefined;
-  readonly history: Pick<HistoryRecorder, 'deed'>;
+  readonly history: Pick<HistoryRecorder, 'faultEvent'>;
 }
 
 /** Rules on messages are held by each sender, in whatever life. All other rules are left to the network. */
@@ -51,9 +51,9 @@ export function messageLinks({ links, nodes, told, asked, history }: Parts): Lin
     );
   }
 
-  const deed = (f: string, { id, links: on, rule }: AppliedRule): void => {
+  const recordEvent = (f: string, { id, links: on, rule }: AppliedRule): void => {
     const what = f === 'links.remove' ? {} : { what: { ...rule } as never };
-    history.deed({
+    history.faultEvent({
       f,
       value: { rule: id, links: on.map(({ from, to }) => ({ from, to })), ...what },
       phase: 'invoked',
@@ -80,7 +80,7 @@ export function messageLinks({ links, nodes, told, asked, history }: Parts): Lin
         await tellSenders(wanted.links);
         throw error;
       }
-      deed(`links.${wanted.rule.kind}`, wanted);
+      recordEvent(`links.${wanted.rule.kind}`, wanted);
     },
 
     async remove(id) {
@@ -96,7 +96,7 @@ export function messageLinks({ links, nodes, told, asked, history }: Parts): Lin
         held.set(id, taken);
         throw error;
       }
-      deed('links.remove', taken);
+      recordEvent('links.remove', taken);
     },
 
     rules: async () => [...(await links.rules()), ...held.values()],

@@ -13,14 +13,14 @@ export function processControl(
     node: ClusterNode,
   ) => Pick<NodeProcess, 'instance' | 'identity' | 'state' | 'exited' | 'start'> &
     Partial<Pick<NodeProcess, 'specification' | 'link'>>,
-  history: Pick<HistoryRecorder, 'deed'>,
+  history: Pick<HistoryRecorder, 'faultEvent'>,
 ): ProcessControl {
-  async function send(node: ClusterNode, name: ProcessSignal, deed: string, leadsTo: ProcessState): Promise<void> {
+  async function send(node: ClusterNode, name: ProcessSignal, action: string, leadsTo: ProcessState): Promise<void> {
     const instance = nodeOf(node).instance();
     if (!(await instance.signal(name))) {
-      throw new NodeIsDown(node, deed);
+      throw new NodeIsDown(node, action);
     }
-    record(`processes.${deed}`, node, instance.identity);
+    record(`processes.${action}`, node, instance.identity);
     await instance.until(leadsTo);
   }
 
@@ -36,7 +36,7 @@ export function processControl(
   }
 
   function record(f: string, node: ClusterNode, process: ProcessIdentity): void {
-    history.deed({ f, value: { node: node.name, process: { ...process } satisfies Json }, phase: 'invoked' });
+    history.faultEvent({ f, value: { node: node.name, process: { ...process } satisfies Json }, phase: 'invoked' });
   }
 
   return {

@@ -3,11 +3,11 @@ import type { NodeProcess } from '../deployment/node-process.ts';
 import { FuseVolume } from './fuse-volume.ts';
 
 /** A node on a FUSE volume powers it on at each start. Any other node stays as it is. */
-export function onItsVolume(process: NodeProcess, history: Pick<HistoryRecorder, 'deed'>): NodeProcess {
+export function onItsVolume(process: NodeProcess, history: Pick<HistoryRecorder, 'faultEvent'>): NodeProcess {
   const { node, volume, specification } = process;
   if (!(volume instanceof FuseVolume)) return process;
   const record = (f: string, value: Readonly<Record<string, string>>): void =>
-    history.deed({ f, value: { node: node.name, ...value }, phase: 'invoked' });
+    history.faultEvent({ f, value: { node: node.name, ...value }, phase: 'invoked' });
   volume.onBroken = (reason) => record(diskEvents.broken, { reason });
   const giveUp = ({ message }: Error): never => {
     volume.onBroken(message);

@@ -30,9 +30,9 @@ interface VolumeFaults {
 }
 
 /** Injects and removes the faults of the nodes on FUSE volumes. */
-export function volumeFaults(all: readonly NodeProcess[], history: Pick<HistoryRecorder, 'deed'>): VolumeFaults {
+export function volumeFaults(all: readonly NodeProcess[], history: Pick<HistoryRecorder, 'faultEvent'>): VolumeFaults {
   const nodes = all.filter(isOnFuse);
-  const record = (f: string, value: Json): void => history.deed({ f, value, phase: 'invoked' });
+  const record = (f: string, value: Json): void => history.faultEvent({ f, value, phase: 'invoked' });
 
   function named(name: string): NodeOnFuse {
     const found = nodes.find(({ node }) => node.name === name);

@@ -12,12 +12,12 @@ import type { NetworkMethods } from './network/main.ts';
 import type { Places } from './network/places.ts';
 import { enforcerOf } from './network/ruleset.ts';
 
-/** Rules on packets between the namespaces. Each deed is in the history once the kernel, or the switch, has taken it. */
+/** Rules on packets between the namespaces. Each fault event is in the history once the kernel, or the switch, has taken it. */
 export function linkControl(
   call: Channel<NetworkMethods>['call'],
   holder: ProcessIdentity,
   places: Places,
-  history: Pick<HistoryRecorder, 'deed'>,
+  history: Pick<HistoryRecorder, 'faultEvent'>,
 ): LinkControl {
   const applied = new Map<string, AppliedRule>();
   let ids = 0;
@@ -39,7 +39,7 @@ export function linkControl(
         before === undefined ? applied.delete(rule.id) : applied.set(rule.id, before);
         throw error;
       }
-      history.deed({
+      history.faultEvent({
         f: `links.${rule.rule.kind}`,
         value: { rule: rule.id, links: plain(rule.links), what: { ...rule.rule } as never },
         phase: 'invoked',
@@ -50,7 +50,7 @@ export function linkControl(
       const taken = applied.get(id);
       if (taken !== undefined) {
         // Before it is done: what was held goes on within the same millisecond, and is not to seem to come from before.
-        history.deed({ f: 'links.remove', value: { rule: id, links: plain(taken.links) }, phase: 'invoked' });
+        history.faultEvent({ f: 'links.remove', value: { rule: id, links: plain(taken.links) }, phase: 'invoked' });
       }
       await call('remove', id);
       applied.delete(id);

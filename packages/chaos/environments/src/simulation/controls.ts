@@ -15,7 +15,7 @@ import type { SlowedProcess } from '../turns.ts';
 import type { SimulatedNode } from './simulated-node.ts';
 
 type NodeOf = (node: ClusterNode) => SimulatedNode;
-type Deeds = Pick<HistoryRecorder, 'deed'>;
+type FaultEvents = Pick<HistoryRecorder, 'faultEvent'>;
 
 /** A killed node that does nothing for so long dies where it stands. */
 const idleMs = 5;
@@ -28,19 +28,23 @@ interface Deaths {
   readonly clock: Pick<RunClock, 'sleep'>;
 }
 
-export function processControl(nodeOf: NodeOf, history: Deeds, { lastCalls, random, clock }: Deaths): ProcessControl {
-  function living(node: ClusterNode, deed: string): SimulatedNode {
+export function processControl(
+  nodeOf: NodeOf,
+  history: FaultEvents,
+  { lastCalls, random, clock }: Deaths,
+): ProcessControl {
+  function living(node: ClusterNode, action: string): SimulatedNode {
     const found = nodeOf(node);
     if (found.state() === 'gone') {
-      throw new NodeIsDown(node, deed);
+      throw new NodeIsDown(node, action);
     }
-    record(deed, found);
+    record(action, found);
     return found;
   }
 
-  function record(deed: string, { node, identity }: SimulatedNode): void {
+  function record(action: string, { node, identity }: SimulatedNode): void {
     const value = { node: node.name, process: { ...identity() } satisfies Json };
-    history.deed({ f: `processes.${deed}`, value, phase: 'invoked' });
+    history.faultEvent({ f: `processes.${action}`, value, phase: 'invoked' });
   }
 
   return {
@@ -77,7 +81,7 @@ export function diskControl(
   nodeOf: NodeOf,
   world: World,
   log: PreparedTarget['inProcessLog'],
-  history: Deeds,
+  history: FaultEvents,
 ): DiskControl {
   function idle(node: ClusterNode) {
     const state = nodeOf(node).state();
@@ -108,8 +112,8 @@ export function diskControl(
     return { name, records };
   }
 
-  const deed = (f: string, node: ClusterNode, more: Readonly<Record<string, number | string>> = {}) =>
-    history.deed({ f, value: { node: node.name, ...more }, phase: 'invoked' });
+  const recordEvent = (f: string, node: ClusterNode, more: Readonly<Record<string, number | string>> = {}) =>
+    history.faultEvent({ f, value: { node: node.name, ...more }, phase: 'invoked' });
 
   const filesOf = (node: ClusterNode, folder: string): readonly string[] =>
     [...world.disk(node.index).contents()]
@@ -119,12 +123,12 @@ export function diskControl(
   return {
     async wipe(node) {
       idle(node).wipe();
-      deed('disks.wipe', node);
+      recordEvent('disks.wipe', node);
     },
     async tear(node, which) {
       const { name, records } = logOf(node, 1, which);
       world.disk(node.index).leaveTornRecord(name);
-      deed('disks.tear', node, { afterRecords: records, ...(which === undefined ? {} : { log: name }) });
+      recordEvent('disks.tear', node, { afterRecords: records, ...(which === undefined ? {} : { log: name }) });
     },
     async flip(node, which) {
       const { name } = logOf(node, 2, which);
@@ -135,7 +139,7 @@ export function diskControl(
       }
       const record = (records - 1) >> 1;
       world.disk(node.index).damage(name, record);
-      deed('disks.flip', node, { record, ...(which === undefined ? {} : { log: name }) });
+      recordEvent('disks.flip', node, { record, ...(which === undefined ? {} : { log: name }) });
     },
     syncs: async (node) =>
       world

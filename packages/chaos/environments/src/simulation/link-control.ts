@@ -23,7 +23,7 @@ interface Parts {
   readonly clock: RunClock;
   /** Index of the node of this name; undefined when there is none. */
   indexOf(name: string): number | undefined;
-  readonly history: Pick<HistoryRecorder, 'deed'>;
+  readonly history: Pick<HistoryRecorder, 'faultEvent'>;
 }
 
 interface Held {
@@ -39,8 +39,8 @@ export function linkControl(parts: Parts): LinkControl {
   const held = new Map<string, Held>();
   let rules = 0;
 
-  const deed = (f: string, id: string, links: readonly DirectedLink[]): void =>
-    parts.history.deed({
+  const recordEvent = (f: string, id: string, links: readonly DirectedLink[]): void =>
+    parts.history.faultEvent({
       f,
       value: { rule: id, links: links.map(({ from, to }) => ({ from, to })) },
       phase: 'invoked',
@@ -78,7 +78,7 @@ export function linkControl(parts: Parts): LinkControl {
       held.set(applied.id, { applied, imposed });
       // Only now, so that what the old rule held is held by the new one if that holds too.
       liftAll(before?.imposed ?? []);
-      deed(`links.${applied.rule.kind}`, applied.id, applied.links);
+      recordEvent(`links.${applied.rule.kind}`, applied.id, applied.links);
     },
 
     async remove(id) {
@@ -86,7 +86,7 @@ export function linkControl(parts: Parts): LinkControl {
       if (found !== undefined) {
         held.delete(id);
         liftAll(found.imposed);
-        deed('links.remove', id, found.applied.links);
+        recordEvent('links.remove', id, found.applied.links);
       }
     },
 

@@ -39,8 +39,8 @@ async function pilesWhere(onConnected: () => (peer: number) => void): Promise<un
   });
   await cluster.renew?.();
   await cluster.stop();
-  const deed = history.events.find((event) => (event as { f?: string }).f === 'links.renew');
-  return (deed as { value?: unknown } | undefined)?.value;
+  const faultEvent = history.events.find((event) => (event as { f?: string }).f === 'links.renew');
+  return (faultEvent as { value?: unknown } | undefined)?.value;
 }
 
 test('what nodes keep of each link adds up, and is named', async () => {

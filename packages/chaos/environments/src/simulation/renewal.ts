@@ -14,10 +14,10 @@ interface Parts {
   readonly nodes: readonly SimulatedNode[];
   readonly clock: Pick<VirtualClock, 'sleep'>;
   readonly memory: MemoryCount;
-  readonly history: Pick<HistoryRecorder, 'deed'>;
+  readonly history: Pick<HistoryRecorder, 'faultEvent'>;
 }
 
-/** Breaks all links, and lets one node after another start anew. Whatever grows with each time is written into the deed. */
+/** Breaks all links, and lets one node after another start anew. Whatever grows with each time is written into the fault event. */
 export async function renew({ world, nodes, clock, memory, history }: Parts, times: number): Promise<void> {
   // One lives on: with a life goes whatever had piled up in it.
   const mortals = nodes.length > 1 ? nodes.slice(1) : nodes;
@@ -49,5 +49,5 @@ export async function renew({ world, nodes, clock, memory, history }: Parts, tim
     ...(later < times * (ROUNDS - 2) ? [] : [{ what: 'the number of functions', grew: [second - first, later] }]),
   ];
   const value = { times: times * ROUNDS, piles: piles.map(({ what, grew }) => ({ what, grew: [...grew] })) };
-  history.deed({ f: 'links.renew', value, phase: 'invoked' });
+  history.faultEvent({ f: 'links.renew', value, phase: 'invoked' });
 }

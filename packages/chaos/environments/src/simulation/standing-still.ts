@@ -10,7 +10,7 @@ export interface Stoppable {
    * so that and all after it is held until somebody asks again.
    */
   goOn(): boolean;
-  /** Lets the first so many of those deeds take effect: it is about to die in the middle of them. */
+  /** Lets the first so many of those actions take effect: it is about to die in the middle of them. */
   doSome(count: number): void;
   /** Does it now, or when the node goes on. */
   act(action: () => void): void;

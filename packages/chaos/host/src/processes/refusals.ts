@@ -6,8 +6,8 @@ export { NodeDidNotStart } from '@qflow/core';
 export class NodeIsDown extends Error {
   override readonly name = 'NodeIsDown';
 
-  constructor(node: ClusterNode, deed: string) {
-    super(`${node.name} does not run, so there is nothing to ${deed}`);
+  constructor(node: ClusterNode, action: string) {
+    super(`${node.name} does not run, so there is nothing to ${action}`);
   }
 }
 

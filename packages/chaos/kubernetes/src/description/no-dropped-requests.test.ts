@@ -9,7 +9,7 @@ function verdictsOf(words: readonly (string | number)[]): string {
   history.startClock({ nowNs: () => ++nowNs });
   for (const [process, word] of words.entries()) {
     if (word === 'invoked' || word === 'healed') {
-      history.deed({ f: 'pods.delete', value: null, phase: word });
+      history.faultEvent({ f: 'pods.delete', value: null, phase: word });
       continue;
     }
     const request = { process, f: 'read', key: 'a', value: null };

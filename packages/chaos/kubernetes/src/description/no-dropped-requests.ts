@@ -3,7 +3,7 @@ import {
   fail,
   type History,
   inconclusive,
-  isDeed,
+  isFaultEvent,
   linesOf,
   type Operation,
   operations,
@@ -18,7 +18,7 @@ const isDropped = ({ outcome, completion }: Operation): boolean =>
   outcome !== 'ok' && !(Number(completion?.exchange?.status) < 500);
 
 function judge(history: History, counts: (request: Operation) => boolean, verb: string) {
-  const faults = history.events.filter(isDeed);
+  const faults = history.events.filter(isFaultEvent);
   const [fromNs = Infinity, toNs = 0] = [faults[0]?.time, faults.at(-1)?.time];
   const scheduled = operations(history).filter(
     ({ invocation }) => invocation.due !== undefined && invocation.time <= toNs,

@@ -23,7 +23,7 @@ interface PodControlOptions {
   readonly session: Session;
   readonly replicas: readonly Replica[];
   readonly events: PodEvents;
-  readonly history: Pick<HistoryRecorder, 'deed'>;
+  readonly history: Pick<HistoryRecorder, 'faultEvent'>;
   readonly startsWithinMs: number;
   /** Aborts when the experiment is interrupted or over. */
   readonly signal: AbortSignal;
@@ -235,7 +235,7 @@ export class PodControl implements ProcessControl {
       for (const uid of uids) events.expected.add(uid);
       for (const replica of own) keepLogs(replica);
       const annotations = { 'kubectl.kubernetes.io/restartedAt': new Date().toISOString() };
-      history.deed({ f: 'pods.rolling-restart', value: { service: workload.service.name }, phase: 'invoked' });
+      history.faultEvent({ f: 'pods.rolling-restart', value: { service: workload.service.name }, phase: 'invoked' });
       await kubectl.patch(path, { metadata: { uid: metadata.uid }, spec: { template: { metadata: { annotations } } } });
     });
 
@@ -273,6 +273,10 @@ export class PodControl implements ProcessControl {
   }
 
   #record(f: string, node: ClusterNode, pod: Pod | undefined): void {
-    this.#options.history.deed({ f, value: { node: node.name, pod: pod?.metadata.name ?? null }, phase: 'invoked' });
+    this.#options.history.faultEvent({
+      f,
+      value: { node: node.name, pod: pod?.metadata.name ?? null },
+      phase: 'invoked',
+    });
   }
 }

@@ -42,10 +42,10 @@ function sentenceOf({ reason, evidence }: CheckResult, steps: readonly Step[], {
   return readable(inWords);
 }
 
-/** Whom the deed among the evidence names. */
+/** Whom the fault event among the evidence names. */
 function nodesIn(evidence: readonly unknown[]): string[] {
-  const deeds = evidence as readonly { readonly value?: { readonly nodes?: unknown } | null }[];
-  const nodes = deeds.map((line) => line?.value?.nodes).find(Array.isArray);
+  const faultEvents = evidence as readonly { readonly value?: { readonly nodes?: unknown } | null }[];
+  const nodes = faultEvents.map((line) => line?.value?.nodes).find(Array.isArray);
   return (nodes ?? []).map(String);
 }
 

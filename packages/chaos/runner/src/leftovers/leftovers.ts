@@ -54,9 +54,9 @@ export async function undoLeftovers(
 async function undoOne(leftover: Leftover, force: boolean): Promise<Outcome> {
   try {
     const { did, left } = await recover(leftover, force);
-    const ended = did.filter((deed) => deed.did === 'processes.end' && deed.failed === undefined).length;
-    const resumed = did.filter((deed) => deed.did === 'processes.resume' && deed.failed === undefined).length;
-    const restarted = did.filter((deed) => deed.did === 'processes.launch' && deed.failed === undefined).length;
+    const ended = did.filter((action) => action.did === 'processes.end' && action.failed === undefined).length;
+    const resumed = did.filter((action) => action.did === 'processes.resume' && action.failed === undefined).length;
+    const restarted = did.filter((action) => action.did === 'processes.launch' && action.failed === undefined).length;
     const done = [
       ...(ended > 0 ? [`ended ${counted(ended, 'process', 'processes')}`] : []),
       ...(resumed > 0 ? [`resumed ${counted(resumed, 'process', 'processes')}`] : []),

@@ -106,8 +106,8 @@ export class KeptDeployment {
       startClock: (clock) => current().startClock(clock),
       startNs: () => current().startNs(),
       operation: (event) => current().operation(event),
-      deed: (event) => current().deed(event),
-      deeds: () => current().deeds(),
+      faultEvent: (event) => current().faultEvent(event),
+      injectionCount: () => current().injectionCount(),
       phase: (phase) => current().phase(phase),
       frozen: () => current().frozen(),
       nodeEvent: (event) => {

@@ -3,7 +3,7 @@ import {
   fail,
   type History,
   inconclusive,
-  isDeed,
+  isFaultEvent,
   nodesOf,
   type OperationEvent,
   pass,
@@ -73,11 +73,13 @@ export function degradesAtMost(options: DegradesAtMostOptions): Checker {
   };
 }
 
-/** When the first of the harm of a window was done: the deed of the control, which stands before the proof. */
-function startOf({ events }: History, { harmed, fromNs, deed }: Window): number {
-  const done = events.filter(isDeed).filter(({ phase, time, value }) => {
+/** When the first of the harm of a window was done: the fault event of the control, which stands before the proof. */
+function startOf({ events }: History, { harmed, fromNs, faultEvent }: Window): number {
+  const done = events.filter(isFaultEvent).filter(({ phase, time, value }) => {
     const node = typeof value === 'object' && value !== null && 'node' in value ? value.node : undefined;
-    return phase === 'invoked' && time <= fromNs && harmed.has(String(node)) && nodesOf(deed).includes(String(node));
+    return (
+      phase === 'invoked' && time <= fromNs && harmed.has(String(node)) && nodesOf(faultEvent).includes(String(node))
+    );
   });
   return done.at(-1)?.time ?? fromNs;
 }

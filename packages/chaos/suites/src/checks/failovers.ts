@@ -1,4 +1,4 @@
-import { type History, isDeed, type Operation, operations } from '@qflow/checkers';
+import { type History, isFaultEvent, type Operation, operations } from '@qflow/checkers';
 
 /**
  * The operations that met no failover. Each fault excuses one gap between acknowledged writes, the longest first, if the
@@ -16,7 +16,7 @@ export function outsideFailovers(history: History, failoverMs: number | undefine
     .map((toNs, place) => ({ fromNs: acknowledgedNs[place]!, toNs }))
     .filter(({ fromNs, toNs }) => toNs - fromNs <= failoverMs * 1e6)
     .sort((one, other) => other.toNs - other.fromNs - (one.toNs - one.fromNs))
-    .slice(0, history.events.filter((event) => isDeed(event) && event.phase === 'proved').length);
+    .slice(0, history.events.filter((event) => isFaultEvent(event) && event.phase === 'proved').length);
   return all.filter(
     ({ phase, invocation: { time } }) =>
       phase === 'baseline' || !gaps.some(({ fromNs, toNs }) => time > fromNs && time < toNs),

@@ -1,9 +1,9 @@
 import {
   type Checker,
-  type DeedEvent,
+  type FaultEvent,
   fail,
   inconclusive,
-  isDeed,
+  isFaultEvent,
   isNodeEvent,
   type NodeEvent,
   pass,
@@ -28,13 +28,13 @@ export function nodesSurvive(): Checker {
       const ended = events
         .filter(isNodeEvent)
         .filter((event) => event.event === 'died' || isCrash(event))
-        .find((event) => !events.some((deed) => isDeed(deed) && leavesNothing(deed, event)));
+        .find((event) => !events.some((faultEvent) => isFaultEvent(faultEvent) && leavesNothing(faultEvent, event)));
       if (ended !== undefined) {
         const { message } = (ended.value ?? {}) as { readonly message?: unknown };
         const why = typeof message === 'string' ? `: ${message}` : '';
         return fail(`${ended.node} ended by itself${why}`, [{ ...ended }]);
       }
-      return events.some((event) => isDeed(event) && event.phase === 'proved')
+      return events.some((event) => isFaultEvent(event) && event.phase === 'proved')
         ? pass()
         : inconclusive('no fault was injected');
     },
@@ -50,7 +50,7 @@ function isCrash({ event, value }: NodeEvent): boolean {
 }
 
 /** It was refused all memory before it ended, and by then had it not back. */
-function leavesNothing({ f, phase, value, time }: DeedEvent, ended: NodeEvent): boolean {
+function leavesNothing({ f, phase, value, time }: FaultEvent, ended: NodeEvent): boolean {
   const { node, megabytes } = (value ?? {}) as { readonly node?: unknown; readonly megabytes?: unknown };
   return f === 'resources.memory' && phase === 'invoked' && megabytes === 0 && node === ended.node && time < ended.time;
 }

@@ -1,4 +1,4 @@
-import { type Checker, type DeedEvent, fail, inconclusive, isDeed, pass } from '@qflow/checkers';
+import { type Checker, type FaultEvent, fail, inconclusive, isFaultEvent, pass } from '@qflow/checkers';
 
 interface Renewed {
   /** How often all links broke, and a node started anew. */
@@ -9,7 +9,7 @@ interface Renewed {
 /**
  * Nodes keep nothing of each link that broke, and of each peer that started anew.
  *
- * Reads the deed `links.renew` `{times, piles}`, which names what grew each time.
+ * Reads the fault event `links.renew` `{times, piles}`, which names what grew each time.
  */
 export function nothingPilesUp(): Checker {
   return {
@@ -18,14 +18,14 @@ export function nothingPilesUp(): Checker {
     category: 'performance',
 
     check({ events }) {
-      const deed = events.find((event): event is DeedEvent => isDeed(event) && event.f === 'links.renew');
-      if (deed === undefined) return inconclusive('links were not renewed often enough to tell');
-      const { times, piles } = deed.value as unknown as Renewed;
+      const faultEvent = events.find((event): event is FaultEvent => isFaultEvent(event) && event.f === 'links.renew');
+      if (faultEvent === undefined) return inconclusive('links were not renewed often enough to tell');
+      const { times, piles } = faultEvent.value as unknown as Renewed;
       const [pile] = piles;
       return pile === undefined
         ? pass([{ times }])
         : fail(`${pile.what}, grew with each of ${times} renewals of all links: ${pile.grew.join(', ')}`, [
-            { ...deed },
+            { ...faultEvent },
           ]);
     },
   };

@@ -1,14 +1,14 @@
-import { type At, deed, end, historyAt, invoke, phase } from '@qflow/testkit';
+import { type At, end, faultEvent, historyAt, invoke, phase } from '@qflow/testkit';
 import { describe, expect, test } from 'vitest';
 import { refusesWithoutQuorum } from './refuses-without-quorum.ts';
 import { servesWithinTolerance } from './serves-within-tolerance.ts';
 
 const twoDown: readonly At[] = [
   [0, phase('harm')],
-  [10, deed('crash', 'proved', { nodes: ['n1'] })],
+  [10, faultEvent('crash', 'proved', { nodes: ['n1'] })],
   [20, invoke(1)],
   [30, end(1, 'ok')],
-  [40, deed('crash', 'proved', { nodes: ['n2'] })],
+  [40, faultEvent('crash', 'proved', { nodes: ['n2'] })],
 ];
 
 describe('refuses-without-quorum', () => {
@@ -52,8 +52,8 @@ describe('refuses-without-quorum', () => {
   test('takes no node for down whose links are free again while that is not proved yet', () => {
     const freed = [
       ...twoDown.slice(0, 2),
-      [30, deed('links.remove', 'invoked', { rule: 'rule-1' })],
-      [40, deed('partition', 'proved', { nodes: ['n2'] })],
+      [30, faultEvent('links.remove', 'invoked', { rule: 'rule-1' })],
+      [40, faultEvent('partition', 'proved', { nodes: ['n2'] })],
       [50, invoke(2)],
       [60, end(2, 'ok')],
     ] satisfies readonly At[];
@@ -61,10 +61,10 @@ describe('refuses-without-quorum', () => {
 
     expect(judged().verdict).toBe('inconclusive');
     const healed: readonly At[] = [
-      [70, deed('crash', 'healed', { nodes: ['n1'] })],
-      [80, deed('partition', 'healed', { nodes: ['n2'] })],
+      [70, faultEvent('crash', 'healed', { nodes: ['n1'] })],
+      [80, faultEvent('partition', 'healed', { nodes: ['n2'] })],
     ];
-    const downAgain: readonly At[] = [[90, deed('crash', 'proved', { nodes: ['n1', 'n2'] })]];
+    const downAgain: readonly At[] = [[90, faultEvent('crash', 'proved', { nodes: ['n1', 'n2'] })]];
     expect(judged(...healed, ...downAgain, [100, invoke(3)]).verdict).toBe('pass');
     expect(judged(...healed, ...downAgain, [100, invoke(3)], [110, end(3, 'ok')]).verdict).toBe('fail');
   });
@@ -72,13 +72,13 @@ describe('refuses-without-quorum', () => {
   test('judges harm that was proved while an earlier cut was being healed, from the end of that', () => {
     const cut = (atMs: number, stage: 'proved' | 'healed', nodes: readonly string[]): At => [
       atMs,
-      deed('partition', stage, { nodes: [...nodes] }),
+      faultEvent('partition', stage, { nodes: [...nodes] }),
     ];
     const history = (...then: readonly At[]) =>
       historyAt(
         [0, phase('harm')],
         cut(10, 'proved', ['n1']),
-        [20, deed('links.remove', 'invoked', { rule: 'rule-1' })],
+        [20, faultEvent('links.remove', 'invoked', { rule: 'rule-1' })],
         cut(30, 'proved', ['n1', 'n2', 'n3']),
         // Nobody can say yet who reaches whom.
         [32, invoke(1)],
@@ -95,9 +95,9 @@ describe('refuses-without-quorum', () => {
 
   test('other rules than cuts leave no doubt of who is down', () => {
     const slowed = [
-      [5, deed('links.delay', 'invoked', { rule: 'rule-1' })],
+      [5, faultEvent('links.delay', 'invoked', { rule: 'rule-1' })],
       ...twoDown.slice(1),
-      [45, deed('links.remove', 'invoked', { rule: 'rule-1' })],
+      [45, faultEvent('links.remove', 'invoked', { rule: 'rule-1' })],
     ] satisfies readonly At[];
 
     expect(check.check(historyAt(...slowed, [50, invoke(2)], [90, phase('heal')])).verdict).toBe('pass');
@@ -129,9 +129,9 @@ describe('serves-within-tolerance', () => {
 
   test('one time that is too short to serve leaves the verdict to the others', () => {
     const soonHealed: readonly At[] = [
-      [50, deed('crash', 'healed', { nodes: ['n1', 'n2'] })],
-      [60, deed('crash', 'proved', { nodes: ['n1'] })],
-      [65, deed('crash', 'healed', { nodes: ['n1'] })],
+      [50, faultEvent('crash', 'healed', { nodes: ['n1', 'n2'] })],
+      [60, faultEvent('crash', 'proved', { nodes: ['n1'] })],
+      [65, faultEvent('crash', 'healed', { nodes: ['n1'] })],
       [70, invoke(1)],
       [80, end(1, 'ok')],
     ];
@@ -145,7 +145,7 @@ describe('serves-within-tolerance', () => {
   test('is inconclusive when the next harm comes before the bound is over, or none came', () => {
     const tooShort = historyAt(
       ...twoDown.slice(0, 2),
-      [20, deed('crash', 'proved', { nodes: ['n2'] })],
+      [20, faultEvent('crash', 'proved', { nodes: ['n2'] })],
       [30, invoke(1)],
     );
 

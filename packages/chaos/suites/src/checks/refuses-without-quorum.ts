@@ -9,7 +9,7 @@ export interface RefusesWithoutQuorumOptions {
 /**
  * While more nodes are harmed than the system tolerates, no new operation succeeds.
  *
- * No operation that was asked for in such a window ends in `ok` within it. Reads the deeds `proved` and `healed`, and
+ * No operation that was asked for in such a window ends in `ok` within it. Reads the fault events `proved` and `healed`, and
  * the phase `heal`.
  */
 export function refusesWithoutQuorum({ tolerance }: RefusesWithoutQuorumOptions): Checker {
@@ -35,7 +35,7 @@ export function refusesWithoutQuorum({ tolerance }: RefusesWithoutQuorumOptions)
         if (outcome !== 'ok' || completion === undefined || completion.index > within.toIndex) continue;
         return fail(
           `${completion.node ?? 'a node'} answered "${invocation.f}" with ${within.harmed.size} nodes down, and ${tolerance} are tolerated`,
-          [{ ...within.deed }, { ...invocation }, { ...completion }],
+          [{ ...within.faultEvent }, { ...invocation }, { ...completion }],
         );
       }
       return asked > 0

@@ -1,4 +1,4 @@
-import { type At, deed, end, historyAt, invoke, phase, said } from '@qflow/testkit';
+import { type At, end, faultEvent, historyAt, invoke, phase, said } from '@qflow/testkit';
 import { describe, expect, test } from 'vitest';
 import { availableFor } from './available-for.ts';
 import { noLeak } from './no-leak.ts';
@@ -92,7 +92,7 @@ test('a promised failover excuses one outage for each fault, and no longer one',
       [1_000 * second, invoke(second, { f: 'write' })],
       [1_000 * second, end(second, sign === '+' ? 'ok' : 'fail', { f: 'write' })],
     ]);
-    const history = historyAt([0, phase('harm')], [0, deed('crash', 'proved', { nodes: ['n1'] })], ...events);
+    const history = historyAt([0, phase('harm')], [0, faultEvent('crash', 'proved', { nodes: ['n1'] })], ...events);
     return availableFor({ share: 0.9, phase: 'harm' }).relaxedTo!({ failoverMs, loadShare: 1 }).check(history).verdict;
   };
 

@@ -1,5 +1,5 @@
 import { type Checker, fail, inconclusive, type OperationEvent, operations, pass } from '@qflow/checkers';
-import { deedWindows, isWithin, MISMATCH } from '@qflow/core';
+import { injectionWindows, isWithin, MISMATCH } from '@qflow/core';
 
 export interface ServesThoseConnectedOptions {
   /**
@@ -11,7 +11,7 @@ export interface ServesThoseConnectedOptions {
   readonly under?: keyof typeof undoneBy;
 }
 
-/** The deeds that undo each fault. */
+/** The fault events that undo each fault. */
 const undoneBy = { 'few-descriptors': 'resources.restore', 'hold-connections': 'resources.let-go' } as const;
 
 /** Fewer operations say nothing. */
@@ -20,7 +20,7 @@ const leastAsked = 10;
 /**
  * A node that can take nobody new still serves the clients that are connected.
  *
- * Reads the deeds of the fault (proved) and of its undo, and which node answered what was asked of it, before and meanwhile.
+ * Reads the fault events of the fault (proved) and of its undo, and which node answered what was asked of it, before and meanwhile.
  */
 export function servesThoseConnected({ share, under = 'few-descriptors' }: ServesThoseConnectedOptions): Checker {
   return {
@@ -41,7 +41,7 @@ export function servesThoseConnected({ share, under = 'few-descriptors' }: Serve
         );
         return { asked: asked.length, answered: answered.length };
       };
-      const served = deedWindows(history, under, undoneBy[under]).map((window) => {
+      const served = injectionWindows(history, under, undoneBy[under]).map((window) => {
         const before = ofNode(window.node, ({ time }) => time < window.proved.time);
         const usual = before.asked < leastAsked ? 1 : before.answered / before.asked;
         // A server that idle connections block responds to its backlog once they close.

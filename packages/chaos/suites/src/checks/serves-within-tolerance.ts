@@ -11,7 +11,7 @@ export interface ServesWithinToleranceOptions {
 /**
  * After each harm that the system tolerates, the other nodes serve again within the bound.
  *
- * Windows that end before the bound without a success say nothing. Reads the deeds `proved` and `healed`, and the
+ * Windows that end before the bound without a success say nothing. Reads the fault events `proved` and `healed`, and the
  * phase `heal`.
  */
 export function servesWithinTolerance({ tolerance, withinMs }: ServesWithinToleranceOptions): Checker {
@@ -31,13 +31,13 @@ export function servesWithinTolerance({ tolerance, withinMs }: ServesWithinToler
       const measured: Evidence[] = [];
       let tooShort: string | null = null;
 
-      for (const { deed, harmed, fromIndex, fromNs, toNs } of harmWindows(history)) {
+      for (const { faultEvent, harmed, fromIndex, fromNs, toNs } of harmWindows(history)) {
         if (harmed.size > tolerance) continue;
         const first = served.find(({ invocation }) => invocation.index > fromIndex);
         const tookMs = ((first?.completion?.time ?? Number.POSITIVE_INFINITY) - fromNs) / 1e6;
         const what = `with ${harmed.size} nodes down`;
         if (tookMs > withinMs && toNs - fromNs > withinMs * 1e6) {
-          return fail(`${what} nothing was served for ${withinMs} ms`, [{ ...deed }]);
+          return fail(`${what} nothing was served for ${withinMs} ms`, [{ ...faultEvent }]);
         }
         if (tookMs * 1e6 > toNs - fromNs) tooShort ??= `${what} the time was too short to serve`;
         else measured.push({ harmed: harmed.size, servedAfterMs: tookMs, withinMs });

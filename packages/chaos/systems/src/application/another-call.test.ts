@@ -12,8 +12,14 @@ const job = [
 /** The moments of the kills of a worker that begins a call of 40 ms every `everyMs`. A signal takes 5 ms. */
 async function killsAt(plannedMs: readonly number[], { everyMs = 42, rule = 'links.delay' } = {}) {
   let nowMs = 0;
-  const deed = (f: string) => ({ type: 'info', process: 'nemesis', f, value: { node: 'worker' }, time: nowMs * 1e6 });
-  const events = [deed(rule)];
+  const faultEvent = (f: string) => ({
+    type: 'info',
+    process: 'nemesis',
+    f,
+    value: { node: 'worker' },
+    time: nowMs * 1e6,
+  });
+  const events = [faultEvent(rule)];
   const traffic = async () => ['queue', 'db'].map((to) => ({ from: 'worker', to }));
   const log = async (_from: string, service: string) =>
     Array.from({ length: Math.ceil(nowMs / everyMs) }, (_, place) => {
@@ -26,7 +32,7 @@ async function killsAt(plannedMs: readonly number[], { everyMs = 42, rule = 'lin
   for (nowMs of plannedMs) {
     await untilAnotherCall(run as unknown as WorkloadRun, { name: 'worker' } as ClusterNode);
     nowMs += 5;
-    events.push(deed('processes.kill'));
+    events.push(faultEvent('processes.kill'));
   }
   return events.slice(1).map(({ time }) => time / 1e6);
 }

@@ -1,4 +1,4 @@
-import { isDeed } from '@qflow/checkers';
+import { isFaultEvent } from '@qflow/checkers';
 import type { ClusterNode, WorkloadRun } from '@qflow/core';
 
 const POLL_MS = 5;
@@ -14,10 +14,12 @@ const WITHIN_NS = 200e6;
 export async function untilAnotherCall({ cluster, history, signal }: WorkloadRun, { name }: ClusterNode) {
   const { clock } = cluster;
   const control = cluster.links?.calls;
-  const deeds = history.soFar().events.filter(isDeed);
-  const kills = deeds.filter(({ f, value }) => f === 'processes.kill' && (value as { node: string }).node === name);
+  const faultEvents = history.soFar().events.filter(isFaultEvent);
+  const kills = faultEvents.filter(
+    ({ f, value }) => f === 'processes.kill' && (value as { node: string }).node === name,
+  );
   // Without a delay, calls are too short to aim at, and a wait would let the worker finish its jobs.
-  const isDelayed = deeds.findLast(({ f }) => f.startsWith('links.'))?.f === 'links.delay';
+  const isDelayed = faultEvents.findLast(({ f }) => f.startsWith('links.'))?.f === 'links.delay';
   if (kills.length === 0 || !isDelayed || control === undefined) return;
 
   const own = (await control.traffic()).filter(({ from }) => from === name);

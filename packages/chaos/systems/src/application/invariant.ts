@@ -1,4 +1,4 @@
-import { type Checker, fail, inconclusive, isDeed, isNodeEvent, pass } from '@qflow/checkers';
+import { type Checker, fail, inconclusive, isFaultEvent, isNodeEvent, pass } from '@qflow/checkers';
 import {
   type Cluster,
   fillPlaceholders,
@@ -122,7 +122,7 @@ export const invariant = (): Checker => ({
       return fail(reason, [{ ...early! }, { ...last }]);
     }
     // The log lines of a fault tell more than those of the idle end.
-    const faults = events.filter((event) => isDeed(event) && event.phase === 'proved').slice(0, 1);
+    const faults = events.filter((event) => isFaultEvent(event) && event.phase === 'proved').slice(0, 1);
     return fail(
       `the command ${summary}`,
       [...faults, last].map((event) => ({ ...event })),

@@ -1,4 +1,12 @@
-import { FINAL_READS, type History, isDeed, isNodeEvent, type Json, type Operation, operations } from '@qflow/checkers';
+import {
+  FINAL_READS,
+  type History,
+  isFaultEvent,
+  isNodeEvent,
+  type Json,
+  type Operation,
+  operations,
+} from '@qflow/checkers';
 import {
   type ClusterNode,
   type Look,
@@ -67,7 +75,7 @@ export async function settle(application: Application, run: WorkloadRun, deadlin
 
 const mayRedeliver = ({ services }: Application, { events }: History): boolean =>
   services.some(({ role }) => role === 'worker') &&
-  events.some((event) => isDeed(event) && event.f === 'processes.kill');
+  events.some((event) => isFaultEvent(event) && event.f === 'processes.kill');
 
 /** Repeats the retried writes that the load has left unacknowledged. */
 async function finishRetries(application: Application, run: WorkloadRun): Promise<void> {

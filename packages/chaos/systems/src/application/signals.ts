@@ -1,4 +1,4 @@
-import { isDeed } from '@qflow/checkers';
+import { isFaultEvent } from '@qflow/checkers';
 import { type ClusterNode, serversOf, type Workload, type WorkloadRun } from '@qflow/core';
 import { untilAnotherCall } from './another-call.ts';
 import { type Application, firstOperation, probeOf, readOf } from './application.ts';
@@ -66,7 +66,7 @@ async function duringRequest<End>(
     history
       .soFar()
       .events.slice(from)
-      .some((event) => isDeed(event) && event.f === 'processes.terminate');
+      .some((event) => isFaultEvent(event) && event.f === 'processes.terminate');
 
   holds.set(operation.key, async () => {
     while (!isSignalled()) await sleep(POLL_MS);

@@ -25,7 +25,7 @@ test.each([
   const check = startupSuite(application)[0]!.checks.find(({ name }) => name === 'starts-or-exits')!;
   const history = recordHistory();
   history.startClock({ nowNs: () => 0 });
-  history.deed({ f: 'start-without', phase: 'proved', value: { evidence: { starts: { server: end } } } });
+  history.faultEvent({ f: 'start-without', phase: 'proved', value: { evidence: { starts: { server: end } } } });
 
   expect(check.onlyWarns).toBeUndefined();
   expect(check.check(history.frozen())).toMatchObject({ verdict });

@@ -1,4 +1,4 @@
-import { type Checker, fail, isDeed, pass } from '@qflow/checkers';
+import { type Checker, fail, isFaultEvent, pass } from '@qflow/checkers';
 import {
   at,
   type ClusterNode,
@@ -180,7 +180,7 @@ const startsOrExits = ({ name }: Service): Checker => ({
   advice:
     'Give the first connection a timeout, and then try again or exit: a supervisor does not restart a process that hangs. If it only pauses for longer, state promises.within.',
   check({ events }) {
-    const proofs = events.filter(isDeed).filter(({ f, phase }) => f === FAULT && phase === 'proved');
+    const proofs = events.filter(isFaultEvent).filter(({ f, phase }) => f === FAULT && phase === 'proved');
     const startsIn = ({ value }: (typeof proofs)[number]): Starts => Object(value).evidence.starts;
     const hanging = proofs.flatMap((proof) =>
       Object.keys(startsIn(proof)).filter((node) => startsIn(proof)[node] === 'late'),

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Checker, isDeed, noLostWrites, pass } from '@qflow/checkers';
+import { type Checker, isFaultEvent, noLostWrites, pass } from '@qflow/checkers';
 import { at, experiment, fewDescriptors, holdConnections, register, seconds } from '@qflow/core';
 import { afterAll, expect, test } from 'vitest';
 import { httpSystem } from '../description/target.ts';
@@ -68,7 +68,7 @@ test('of two limits on one node, the longer one stays in force, and the original
     check: ({ events }) =>
       pass(
         events
-          .filter(isDeed)
+          .filter(isFaultEvent)
           .filter(({ f }) => f.startsWith('resources.'))
           .map(({ f }) => ({ f })),
       ),

@@ -60,7 +60,7 @@ beforeAll(async () => {
     seed: 1,
     runId: 'families',
     directory: join(place, 'run'),
-    history: { startClock() {}, operation() {}, deed() {}, nodeEvent() {} } as never,
+    history: { startClock() {}, operation() {}, faultEvent() {}, nodeEvent() {} } as never,
   });
 });
 afterAll(async () => {

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Checker, fail, inconclusive, isDeed, isPhase, nodesOf, operations, pass } from '@qflow/checkers';
+import { type Checker, fail, inconclusive, isFaultEvent, isPhase, nodesOf, operations, pass } from '@qflow/checkers';
 import {
   at,
   ChaosTestSuite,
@@ -72,8 +72,8 @@ const target = command({
 const isCut: Checker = {
   name: 'is-cut',
   check(history) {
-    const proof = history.events.filter(isDeed).find(({ phase }) => phase === 'proved');
-    const heal = history.events.filter(isDeed).find(({ f }) => f === 'links.remove');
+    const proof = history.events.filter(isFaultEvent).find(({ phase }) => phase === 'proved');
+    const heal = history.events.filter(isFaultEvent).find(({ f }) => f === 'links.remove');
     const over = history.events.filter(isPhase).find(({ phase }) => phase === 'recovery');
     if (proof === undefined || heal === undefined || over === undefined)
       return inconclusive('nothing was cut and healed');

@@ -98,7 +98,7 @@ async function prepare<Connection>(
         async step(name, node, withinMs) {
           const endpoint = endpointOf(node);
           if (endpoint === null) throw new Error(`${node.name} is down`);
-          history.deed({ f: capabilityOf(name), value: { node: node.name }, phase: 'invoked' });
+          history.faultEvent({ f: capabilityOf(name), value: { node: node.name }, phase: 'invoked' });
           await admin.step(name, endpoint, node.index, withinMs);
         },
         async beforeFinalReads(node, withinMs) {

@@ -205,17 +205,17 @@ describe('blocks', () => {
   });
 
   test('come through whatever befalls f nodes at a time, over links that lose messages', () => {
-    const deed = fc.record({
+    const action = fc.record({
       node: fc.nat(3),
       what: fc.constantFrom('crash', 'wipe', 'damage', 'part'),
       forMs: fc.integer({ min: 0, max: 6_000 }),
     });
     fc.assert(
-      fc.property(fc.nat(), fc.array(deed, { minLength: 1, maxLength: 5 }), (seed, deeds) => {
+      fc.property(fc.nat(), fc.array(action, { minLength: 1, maxLength: 5 }), (seed, actions) => {
         const cluster = new BlockCluster({ seed, link: { loss: 0.02 } });
         const contents = [1, 2, 3].map((one) => contentOf(70_000 * one, one));
         const cids = contents.map((content, index) => cluster.keep(index, content));
-        for (const { node, what, forMs } of deeds) {
+        for (const { node, what, forMs } of actions) {
           harm(cluster, node, what, forMs);
           // A node that was started has to read its disk before it knows what is missing.
           cluster.wait(500);

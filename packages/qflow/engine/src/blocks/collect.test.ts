@@ -17,17 +17,17 @@ const withFile = ({ world }: BlockCluster, cid: string): number[] =>
   [0, 1, 2, 3].filter((index) => world.disk(index).contents().has(`${blocksFolder}/${cid}`));
 
 /** These disks refuse while a client adds the block at node 0. */
-function refusedBy(disks: readonly number[], deed: keyof typeof refusals) {
+function refusedBy(disks: readonly number[], action: keyof typeof refusals) {
   const cluster = new BlockCluster({ settings });
-  for (const index of disks) cluster.world.disk(index).set({ failure: refusals[deed] });
+  for (const index of disks) cluster.world.disk(index).set({ failure: refusals[action] });
   expect(cluster.put(0, content)?.outcome).toBe('fail');
   cluster.wait(1_000);
   for (const index of disks) cluster.world.disk(index).set({ failure: null });
   return { cluster, cid: cidOf(cluster.world.verifier.hash(content)) };
 }
 
-test.each(['write', 'sync'] as const)('the file that a refused %s of a client’s block left is collected', (deed) => {
-  const { cluster, cid } = refusedBy([0], deed);
+test.each(['write', 'sync'] as const)('the file that a refused %s of a client’s block left is collected', (action) => {
+  const { cluster, cid } = refusedBy([0], action);
   expect(withFile(cluster, cid)).toEqual([0]);
 
   cluster.wait(2 * unpinnedMs);
@@ -35,8 +35,8 @@ test.each(['write', 'sync'] as const)('the file that a refused %s of a client’
   expect(withFile(cluster, cid)).toEqual([]);
 });
 
-test.each(['write', 'sync'] as const)('the file that a refused %s of a copy left is collected', (deed) => {
-  const { cluster, cid } = refusedBy([1, 2, 3], deed);
+test.each(['write', 'sync'] as const)('the file that a refused %s of a copy left is collected', (action) => {
+  const { cluster, cid } = refusedBy([1, 2, 3], action);
   expect(withFile(cluster, cid).filter((index) => index !== 0)).not.toEqual([]);
 
   cluster.wait(2 * unpinnedMs);

@@ -239,7 +239,7 @@ describe('documents', () => {
 
 describe('whatever happens', () => {
   const node = fc.integer({ min: 0, max: 3 });
-  const deed = fc.oneof(
+  const action = fc.oneof(
     {
       weight: 8,
       arbitrary: fc.record({ kind: fc.constant('add' as const), node, document: fc.integer({ min: 0, max: 2 }) }),
@@ -260,8 +260,8 @@ describe('whatever happens', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 1_000_000 }),
-        fc.array(deed, { minLength: 5, maxLength: 40 }),
-        (seed, deeds) => {
+        fc.array(action, { minLength: 5, maxLength: 40 }),
+        (seed, actions) => {
           const cluster = new DocumentCluster({
             seed,
             settings: { pieceBytes: 64, compactAfterBytes: 300 },
@@ -280,7 +280,7 @@ describe('whatever happens', () => {
               cluster.restart(index);
             }
           };
-          deeds.forEach((one, number) => {
+          actions.forEach((one, number) => {
             if (one.kind === 'add' && cluster.world.isAlive(one.node)) {
               const document = `d${one.document}`;
               const update = cluster.update(one.node, document, { [`e${number}`]: `${number}` });

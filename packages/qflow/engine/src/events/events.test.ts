@@ -164,7 +164,7 @@ describe('broadcast events', () => {
 
 describe('whatever happens', () => {
   const node = fc.integer({ min: 0, max: 3 });
-  const deed = fc.oneof(
+  const action = fc.oneof(
     { weight: 8, arbitrary: fc.record({ kind: fc.constant('publish' as const), node }) },
     { weight: 2, arbitrary: fc.record({ kind: fc.constant('part' as const), node, other: node }) },
     { weight: 2, arbitrary: fc.record({ kind: fc.constant('heal' as const), node }) },
@@ -182,8 +182,8 @@ describe('whatever happens', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 1_000_000 }),
-        fc.array(deed, { minLength: 5, maxLength: 40 }),
-        (seed, deeds) => {
+        fc.array(action, { minLength: 5, maxLength: 40 }),
+        (seed, actions) => {
           const cluster = new BroadcastCluster({ seed, link: { ...disorder, loss: 0.1 } });
           const published: ReturnType<BroadcastCluster['publish']>[] = [];
           const parted: number[][] = [];
@@ -207,7 +207,7 @@ describe('whatever happens', () => {
               cluster.restart(index);
             }
           };
-          deeds.forEach((one, number) => {
+          actions.forEach((one, number) => {
             if (one.kind === 'publish' && cluster.world.isAlive(one.node)) {
               published.push(cluster.publish(one.node, `${number}`));
             } else if (one.kind === 'part') {

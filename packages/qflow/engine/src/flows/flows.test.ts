@@ -185,8 +185,8 @@ describe('a cluster that runs flows', () => {
       task('note', appending('log', 'x')),
     );
     const [first, second] = [cluster.start(text), cluster.startAgain('flow', null)];
-    const control = (execution: string, deed: 'pause' | 'resume' | 'abort') =>
-      cluster.ask({ kind: 'control-execution', execution, control: deed });
+    const control = (execution: string, action: 'pause' | 'resume' | 'abort') =>
+      cluster.ask({ kind: 'control-execution', execution, control: action });
     expect(control(first, 'pause')).toMatchObject({ kind: 'execution', status: 'paused' });
     expect(control(first, 'pause')).toMatchObject({ kind: 'refused' });
     expect(control(second, 'abort')).toMatchObject({ kind: 'execution', status: 'aborted' });

@@ -149,7 +149,11 @@ describe('the interpreter', () => {
     expect(readySteps(flow, control(paused, 'resume') as Execution).length).toBe(1);
     const aborted = control(paused, 'abort') as Execution;
     expect(aborted.status).toBe('aborted');
-    expect(['pause', 'resume', 'abort'].map((deed) => control(aborted, deed as 'pause'))).toEqual([null, null, null]);
+    expect(['pause', 'resume', 'abort'].map((action) => control(aborted, action as 'pause'))).toEqual([
+      null,
+      null,
+      null,
+    ]);
     expect(() => advance(flow, aborted, { cursor: 0, step: 'a', attempt: 1, outcome: done(1) })).toThrow(RangeError);
   });
 

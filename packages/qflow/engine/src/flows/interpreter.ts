@@ -99,20 +99,20 @@ export function deliver(flow: Flow, execution: Execution, event: string, payload
 }
 
 /** Null when the execution is not in a state for it. */
-export function control(execution: Execution, deed: 'pause' | 'resume' | 'abort'): Execution | null {
+export function control(execution: Execution, action: 'pause' | 'resume' | 'abort'): Execution | null {
   const from = {
     pause: execution.status === 'running',
     resume: execution.status === 'paused',
     abort: !isOver(execution),
   };
-  if (!from[deed]) {
+  if (!from[action]) {
     return null;
   }
   const status = { pause: 'paused', resume: 'running', abort: 'aborted' } as const;
   const said = { pause: 'paused', resume: 'resumed', abort: 'aborted' } as const;
-  const cursors = deed === 'abort' ? [] : execution.cursors;
-  const line: LogLine = { leg: execution.leg, step: '', attempt: 0, event: said[deed], detail: '' };
-  return { ...withLine(execution, line), status: status[deed], cursors };
+  const cursors = action === 'abort' ? [] : execution.cursors;
+  const line: LogLine = { leg: execution.leg, step: '', attempt: 0, event: said[action], detail: '' };
+  return { ...withLine(execution, line), status: status[action], cursors };
 }
 
 /** What a step sees as `input`. */

@@ -126,19 +126,19 @@ function startFlow(
 function controlExecution(
   hash: Hash,
   transition: Transition,
-  { execution: id, control: deed }: Extract<FlowOperation, { kind: 'control-execution' }>,
+  { execution: id, control: action }: Extract<FlowOperation, { kind: 'control-execution' }>,
 ): Result {
   const entry = get(transition.state.executions, executionPath(hash, id));
   if (entry === undefined) {
     return refused(`there is no execution ${id}`);
   }
-  const changed = control(entry.execution, deed);
+  const changed = control(entry.execution, action);
   if (changed === null) {
-    return refused(`execution ${id} is ${entry.execution.status}, so it cannot ${deed}`);
+    return refused(`execution ${id} is ${entry.execution.status}, so it cannot ${action}`);
   }
   replace(hash, transition, entry, changed);
   if (!isOver(changed)) {
-    transition.happen(deed === 'pause' ? 'execution-paused' : 'execution-resumed', { execution: id });
+    transition.happen(action === 'pause' ? 'execution-paused' : 'execution-resumed', { execution: id });
   }
   return readExecution(hash, transition, id);
 }

@@ -11,17 +11,17 @@ const digest = (map: MerkleMap<string>): string => Buffer.from(digestOf(hash, en
 const path = fc
   .array(fc.constantFrom(0x00, 0x01, 0x10, 0xff), { minLength: 3, maxLength: 3 })
   .map((bytes) => Uint8Array.from([...new Array<number>(29).fill(0), ...bytes]));
-const deed = fc.record({ path, value: fc.option(fc.string({ maxLength: 3 })) });
+const action = fc.record({ path, value: fc.option(fc.string({ maxLength: 3 })) });
 
-const apply = (map: MerkleMap<string>, deeds: readonly { path: Uint8Array; value: string | null }[]) =>
-  deeds.reduce((now, { path, value }) => (value === null ? remove(now, path) : set(now, path, value)), map);
+const apply = (map: MerkleMap<string>, actions: readonly { path: Uint8Array; value: string | null }[]) =>
+  actions.reduce((now, { path, value }) => (value === null ? remove(now, path) : set(now, path, value)), map);
 
 describe('a Merkle map', () => {
   test('holds what a plain map holds, in the order of the paths', () => {
     fc.assert(
-      fc.property(fc.array(deed, { maxLength: 60 }), (deeds) => {
+      fc.property(fc.array(action, { maxLength: 60 }), (actions) => {
         const model = new Map<string, string>();
-        for (const { path, value } of deeds) {
+        for (const { path, value } of actions) {
           const key = Buffer.from(path).toString('hex');
           if (value === null) {
             model.delete(key);
@@ -29,8 +29,8 @@ describe('a Merkle map', () => {
             model.set(key, value);
           }
         }
-        const map = apply(null, deeds);
-        for (const { path } of deeds) {
+        const map = apply(null, actions);
+        for (const { path } of actions) {
           expect(get(map, path)).toBe(model.get(Buffer.from(path).toString('hex')));
         }
         const sorted = [...model].sort(([one], [other]) => (one < other ? -1 : 1)).map(([, value]) => value);
@@ -41,10 +41,10 @@ describe('a Merkle map', () => {
 
   test('has a digest that depends on its content alone, not on the way there', () => {
     fc.assert(
-      fc.property(fc.array(deed, { maxLength: 60 }), (deeds) => {
-        const map = apply(null, deeds);
+      fc.property(fc.array(action, { maxLength: 60 }), (actions) => {
+        const map = apply(null, actions);
         const content = new Map<string, { path: Uint8Array; value: string }>();
-        for (const { path } of deeds) {
+        for (const { path } of actions) {
           const value = get(map, path);
           if (value !== undefined) {
             content.set(Buffer.from(path).toString('hex'), { path, value });
@@ -63,8 +63,8 @@ describe('a Merkle map', () => {
 
   test('has another digest for any other content', () => {
     fc.assert(
-      fc.property(fc.array(deed, { maxLength: 20 }), deed, (deeds, last) => {
-        const before = apply(null, deeds);
+      fc.property(fc.array(action, { maxLength: 20 }), action, (actions, last) => {
+        const before = apply(null, actions);
         const after = apply(before, [last]);
         const isUnchanged = get(before, last.path) === (last.value ?? undefined);
         expect(digest(after) === digest(before)).toBe(isUnchanged);
@@ -74,13 +74,13 @@ describe('a Merkle map', () => {
 
   test('leaves older versions as they were', () => {
     fc.assert(
-      fc.property(fc.array(deed, { maxLength: 20 }), fc.array(deed, { maxLength: 20 }), (deeds, more) => {
-        const before = apply(null, deeds);
+      fc.property(fc.array(action, { maxLength: 20 }), fc.array(action, { maxLength: 20 }), (actions, more) => {
+        const before = apply(null, actions);
         const content = [...values(before)];
         const was = digest(before);
         digest(apply(before, more));
         expect([...values(before)]).toEqual(content);
-        expect(digest(apply(null, deeds))).toBe(was);
+        expect(digest(apply(null, actions))).toBe(was);
       }),
     );
   });

@@ -26,10 +26,10 @@ export function locks({ bodyBytes, carryOut }: OrderedRequests): Hono {
     return carryOut(context, identity, { kind: 'acquire-lock', lock, holder, leaseMs, seen });
   });
 
-  for (const deed of ['renew', 'release'] as const) {
-    routes.post(`/${deed}`, async (context) => {
+  for (const action of ['renew', 'release'] as const) {
+    routes.post(`/${action}`, async (context) => {
       const { lock, token, ...identity } = checked(heldBody, await jsonBody(context, bodyBytes));
-      return carryOut(context, identity, { kind: `${deed}-lock`, lock, token });
+      return carryOut(context, identity, { kind: `${action}-lock`, lock, token });
     });
   }
 

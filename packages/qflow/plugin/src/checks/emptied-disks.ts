@@ -1,8 +1,15 @@
-import { type Checker, type History, type HistoryEvent, isDeed, isNodeEvent, type Operation } from '@qflow/checkers';
+import {
+  type Checker,
+  type History,
+  type HistoryEvent,
+  isFaultEvent,
+  isNodeEvent,
+  type Operation,
+} from '@qflow/checkers';
 
-/** The deed that takes everything from the disk of a node, or one of its logs, which may be the one that it answers from by itself. */
+/** The fault event that takes everything from the disk of a node, or one of its logs, which may be the one that it answers from by itself. */
 export function isEmptied(event: HistoryEvent, node: string): boolean {
-  if (!isDeed(event) || event.phase !== 'invoked') return false;
+  if (!isFaultEvent(event) || event.phase !== 'invoked') return false;
   const value = (event.value ?? {}) as { readonly node?: unknown; readonly log?: unknown };
   return value.node === node && (event.f === 'disks.wipe' || (event.f === 'disks.flip' && value.log !== undefined));
 }
@@ -19,30 +26,33 @@ export const isKilledSince = (history: History, operation: Operation): boolean =
   isDoneSince(history, operation, isKilled);
 
 const isKilled = (event: HistoryEvent, node: string): boolean =>
-  isDeed(event) && event.f === 'processes.kill' && (event.value as { readonly node?: unknown } | null)?.node === node;
+  isFaultEvent(event) &&
+  event.f === 'processes.kill' &&
+  (event.value as { readonly node?: unknown } | null)?.node === node;
 
 function isDoneSince({ events }: History, { invocation, completion }: Operation, isDone: typeof isEmptied): boolean {
   const node = completion?.node ?? invocation.node ?? '';
-  return deedsIn(events).some((event) => event.index > invocation.index && isDone(event, node));
+  return faultEventsIn(events).some((event) => event.index > invocation.index && isDone(event, node));
 }
 
 /** Has a checker pass over what nodes reported before they lost their disks: that says nothing of how they end. */
 export const onPresentDisks = (checker: Checker): Checker => ({
   ...checker,
   check(history) {
-    const deeds = deedsIn(history.events);
+    const faultEvents = faultEventsIn(history.events);
     const isVoid = (report: HistoryEvent): boolean =>
       isNodeEvent(report) &&
       checker.reads?.includes(report.event) === true &&
-      deeds.some((deed) => deed.index > report.index && isEmptied(deed, report.node));
+      faultEvents.some((faultEvent) => faultEvent.index > report.index && isEmptied(faultEvent, report.node));
     return checker.check({ ...history, events: history.events.filter((event) => !isVoid(event)) });
   },
 });
 
-/** Checks ask for every operation, and few events are deeds. A history that is still written grows. */
-const known = new WeakMap<History['events'], { readonly of: number; readonly deeds: History['events'] }>();
+/** Checks ask for every operation, and few events are fault events. A history that is still written grows. */
+const known = new WeakMap<History['events'], { readonly of: number; readonly faultEvents: History['events'] }>();
 
-function deedsIn(events: History['events']): History['events'] {
-  if (known.get(events)?.of !== events.length) known.set(events, { of: events.length, deeds: events.filter(isDeed) });
-  return known.get(events)!.deeds;
+function faultEventsIn(events: History['events']): History['events'] {
+  if (known.get(events)?.of !== events.length)
+    known.set(events, { of: events.length, faultEvents: events.filter(isFaultEvent) });
+  return known.get(events)!.faultEvents;
 }

@@ -1,5 +1,5 @@
 import { convergence, type Json, linearizable } from '@qflow/checkers';
-import { type At, deed, end, historyAt, invoke, phase, said } from '@qflow/testkit';
+import { type At, end, faultEvent, historyAt, invoke, phase, said } from '@qflow/testkit';
 import { expect, test } from 'vitest';
 import { about } from './about.ts';
 import { readsGoForward } from './documents/reads-go-forward.ts';
@@ -44,7 +44,7 @@ const waits = (fromMs: number, toMs: number) =>
       ...(
         [
           [fromMs, invoke(1)],
-          [5_000, deed('processes.kill', 'invoked', { node: 'n1' })],
+          [5_000, faultEvent('processes.kill', 'invoked', { node: 'n1' })],
           [9_000, phase('recovery')],
         ] as At[]
       ).sort(([one], [other]) => one - other),
@@ -77,7 +77,7 @@ const links = (goneMs: number, ...to: readonly string[]) =>
   knowsWhoIsGone({ withinMs: 2_000 }).check(
     historyAt(
       [0, said('n2', 'started')],
-      [goneMs, deed('processes.kill', 'invoked', { node: 'n2' })],
+      [goneMs, faultEvent('processes.kill', 'invoked', { node: 'n2' })],
       [5_000, said('n1', 'links', { to, condition: 'voting' })],
       [6_000, said('n2', 'started')],
       [9_000, said('n1', 'links', { to: ['n2'], condition: 'voting' })],
@@ -99,7 +99,7 @@ test.each([
     [1, replica('n1', 'a')],
     [2, replica('n2', 'a')],
     [3, replica('n3', 'b')],
-    [4, deed('disks.wipe', 'invoked', { node: emptied })],
+    [4, faultEvent('disks.wipe', 'invoked', { node: emptied })],
   );
 
   expect(onPresentDisks(convergence()).check(history).verdict).toBe(verdict);
@@ -122,9 +122,9 @@ test.each([
   [4_900, 'inconclusive'],
 ])('a node that was paused until %i ms, and counts a dead peer at 5,000: %s', (healedMs, verdict) => {
   const history = historyAt(
-    [100, deed('pause', 'proved', { nodes: ['n1'] })],
-    [200, deed('processes.kill', 'invoked', { node: 'n2' })],
-    [healedMs, deed('pause', 'healed', { nodes: ['n1'] })],
+    [100, faultEvent('pause', 'proved', { nodes: ['n1'] })],
+    [200, faultEvent('processes.kill', 'invoked', { node: 'n2' })],
+    [healedMs, faultEvent('pause', 'healed', { nodes: ['n1'] })],
     [5_000, said('n1', 'links', { to: ['n2'], condition: 'voting' })],
   );
 
@@ -136,8 +136,8 @@ test.each([
   ['processes.resume', 'inconclusive'],
 ])('a node that counts a dead peer soon after %s: %s', (done, verdict) => {
   const history = historyAt(
-    [1_000, deed('processes.kill', 'invoked', { node: 'n2' })],
-    [4_500, deed(done, 'invoked', { node: 'n1' })],
+    [1_000, faultEvent('processes.kill', 'invoked', { node: 'n2' })],
+    [4_500, faultEvent(done, 'invoked', { node: 'n1' })],
     [5_000, said('n1', 'links', { to: ['n2'], condition: 'voting' })],
   );
 

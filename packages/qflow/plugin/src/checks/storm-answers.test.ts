@@ -1,5 +1,5 @@
 import type { Json } from '@qflow/checkers';
-import { type At, deed, end, historyAt, invoke, phase, said } from '@qflow/testkit';
+import { type At, end, faultEvent, historyAt, invoke, phase, said } from '@qflow/testkit';
 import { expect, test } from 'vitest';
 import { answersProved } from './byzantine/answers-proved.ts';
 import { takesNoForgery } from './byzantine/takes-no-forgery.ts';
@@ -159,7 +159,7 @@ test.each<[string, readonly At[], Json, string, string]>([
   ['shows its own entry', [], ['e1'], 'n1', 'pass'],
   ['lacks its own entry', [], [], 'n1', 'fail'],
   ['lacks the entry of another', [], [], 'n2', 'inconclusive'],
-  ['lost it with its disk', [[2, deed('disks.wipe', 'invoked', { node: 'n1' })]], [], 'n1', 'inconclusive'],
+  ['lost it with its disk', [[2, faultEvent('disks.wipe', 'invoked', { node: 'n1' })]], [], 'n1', 'inconclusive'],
   ['lacks what it took away', asked(2, 'remove', 'd', 'e1', 'e1'), [], 'n1', 'pass'],
   ['shows what it took away', asked(2, 'remove', 'd', 'e1', 'e1'), ['e1'], 'n1', 'fail'],
 ])('a node %s', (_, between, entries, node, verdict) => {
@@ -174,7 +174,7 @@ test.each<[string, readonly At[], Json, string, string]>([
 
 const started: At = [2, said('n1', 'started')];
 const damaged: At = [2, said('n1', 'block-damaged', { cid: 'c' })];
-const wiped: At = [2, deed('disks.wipe', 'invoked', { node: 'n2' })];
+const wiped: At = [2, faultEvent('disks.wipe', 'invoked', { node: 'n2' })];
 
 test.each<[string, readonly At[], Json, string]>([
   ['is given', [], 'right', 'pass'],

@@ -13,6 +13,6 @@ export const blockDisks = (files: FileControl, history: ExtensionHost['history']
     const damage = damageTo(names);
     await files.damage(node, FOLDER, damage);
     const value = { node: node.name, removed: damage.removed.length, swapped: 2 * damage.swapped.length };
-    history.deed({ f: blocksDamaged.name, value, phase: 'invoked' });
+    history.faultEvent({ f: blocksDamaged.name, value, phase: 'invoked' });
   },
 });

@@ -55,12 +55,12 @@ export function operatorControl({ client, clock, history }: ExtensionHost) {
       );
       const isReady = (await cluster.observe(WITHIN_MS))[node.index]?.ready === true;
       const value: RemovedMember = { node: node.name, isReady, responses };
-      history.deed({ f: operatorEvents.removedMember, phase: 'invoked', value });
+      history.faultEvent({ f: operatorEvents.removedMember, phase: 'invoked', value });
     },
 
     async fillAndEmpty(nodes, maxFiles) {
       const value = await fillAndEmpty({ nodes, clock, send }, maxFiles);
-      history.deed({ f: operatorEvents.storeCycle, phase: 'invoked', value });
+      history.faultEvent({ f: operatorEvents.storeCycle, phase: 'invoked', value });
       return value;
     },
   };

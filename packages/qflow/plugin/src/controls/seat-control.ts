@@ -7,14 +7,14 @@ const replacedWithinMs = 10_000;
 /** Asks the system itself, through a client at another node. */
 export function seatControl(
   { nodes, client }: Pick<Cluster, 'nodes' | 'client'>,
-  history: Pick<HistoryRecorder, 'deed'>,
+  history: Pick<HistoryRecorder, 'faultEvent'>,
 ): SeatControl {
   /** One seat changes at a time. */
   let replacing: Promise<unknown> = Promise.resolve();
 
   async function replace(node: ClusterNode): Promise<void> {
     const operator = client(nodes[(node.index + 1) % nodes.length]!);
-    history.deed({ f: seatsReplaced.name, value: { node: node.name }, phase: 'invoked' });
+    history.faultEvent({ f: seatsReplaced.name, value: { node: node.name }, phase: 'invoked' });
     const outcome = await operator.apply({ f: 'replace', key: node.name, value: node.index }, replacedWithinMs);
     operator.close();
     if (outcome.type !== 'ok') {

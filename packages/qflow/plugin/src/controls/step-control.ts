@@ -31,7 +31,7 @@ export function stepControl(
   watch: RunawayWatch,
   client: Cluster['client'],
   clock: RunClock,
-  history: Pick<HistoryRecorder, 'deed'>,
+  history: Pick<HistoryRecorder, 'faultEvent'>,
 ): Steps {
   const owners = new Map<string, Handing>();
   let named = 0;
@@ -94,7 +94,7 @@ export function stepControl(
       };
       owners.set(owner, handing);
       const told = flows.map(({ definition, ends, limits }): Json => ({ flow: definition.id, ends, limits }));
-      history.deed({ f: 'steps.run-away', value: { owner, flows: told, ratePerSecond }, phase: 'invoked' });
+      history.faultEvent({ f: 'steps.run-away', value: { owner, flows: told, ratePerSecond }, phase: 'invoked' });
       handing.handing = handIn(runaways, handing);
     },
 
@@ -108,7 +108,7 @@ export function stepControl(
       await abortAll(owner, found.clients);
       owners.delete(owner);
       const { ok: started, fail: refused, info: unknown } = found.starts;
-      history.deed({ f: 'steps.abort', value: { owner, started, refused, unknown }, phase: 'invoked' });
+      history.faultEvent({ f: 'steps.abort', value: { owner, started, refused, unknown }, phase: 'invoked' });
       for (const client of found.clients) {
         client.close();
       }

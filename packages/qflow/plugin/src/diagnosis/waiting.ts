@@ -1,4 +1,4 @@
-import { type HistoryEvent, isDeed, isNodeEvent, type NodeEvent } from '@qflow/checkers';
+import { type HistoryEvent, isFaultEvent, isNodeEvent, type NodeEvent } from '@qflow/checkers';
 import { field } from '../checks/field.ts';
 
 const nameOf = (index: unknown): string => `n${Number(index) + 1}`;
@@ -22,7 +22,7 @@ function syncing(report: NodeEvent): string {
 export function incarnations(events: readonly HistoryEvent[]): ReadonlyMap<string, readonly NodeEvent[] | null> {
   const nodes = new Map<string, NodeEvent[] | null>();
   for (const event of events) {
-    if (isDeed(event) && (event.f === 'processes.kill' || event.f === 'processes.terminate')) {
+    if (isFaultEvent(event) && (event.f === 'processes.kill' || event.f === 'processes.terminate')) {
       nodes.set((event.value as { readonly node: string }).node, null);
     } else if (isNodeEvent(event)) {
       const haltsAtStart = event.event === 'halted' && !nodes.get(event.node);

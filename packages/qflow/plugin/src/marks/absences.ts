@@ -1,4 +1,11 @@
-import { type DeedEvent, type History, type HistoryEvent, isDeed, type Json, type NodeEvent } from '@qflow/checkers';
+import {
+  type FaultEvent,
+  type History,
+  type HistoryEvent,
+  isFaultEvent,
+  type Json,
+  type NodeEvent,
+} from '@qflow/checkers';
 
 /** A time in which a node did not run. Positions in the history: `to` is null where it never ran again. */
 export interface Absence {
@@ -12,7 +19,7 @@ const ends: ReadonlySet<string> = new Set(['processes.kill', 'processes.terminat
 /** Half of the marks ask for them. */
 const known = new WeakMap<History, readonly Absence[]>();
 
-/** When which nodes were gone: from the deed that ended one to the first that is heard of it again. */
+/** When which nodes were gone: from the fault event that ended one to the first that is heard of it again. */
 export function absencesOf(history: History): readonly Absence[] {
   const absences = known.get(history) ?? findAbsences(history);
   known.set(history, absences);
@@ -30,7 +37,7 @@ function findAbsences({ events }: History): readonly Absence[] {
   };
   events.forEach((event, position) => {
     if (event.type === 'event') back(event.node, position);
-    if (!isDeed(event) || event.phase !== 'invoked') return;
+    if (!isFaultEvent(event) || event.phase !== 'invoked') return;
     const node = nodeOf(event);
     if (node === null) return;
     if (ends.has(event.f) && !open.has(node)) open.set(node, position);
@@ -44,8 +51,8 @@ function findAbsences({ events }: History): readonly Absence[] {
 export const isGoneAt = ({ from, to }: Absence, position: number): boolean =>
   from < position && (to === null || position < to);
 
-/** The node that a control's deed was done to. */
-export function nodeOf({ value }: DeedEvent): string | null {
+/** The node that a control's fault event was done to. */
+export function nodeOf({ value }: FaultEvent): string | null {
   const node = field(value, 'node');
   return typeof node === 'string' ? node : null;
 }

@@ -1,4 +1,4 @@
-import { type History, isDeed } from '@qflow/checkers';
+import { type History, isFaultEvent } from '@qflow/checkers';
 import type { Mark } from '@qflow/core';
 import { absencesOf, isGoneAt, nodeOf } from './absences.ts';
 
@@ -21,7 +21,7 @@ function cameBackAfter(history: History, f: string): boolean {
   const absences = absencesOf(history);
   return history.events.some(
     (event, position) =>
-      isDeed(event) &&
+      isFaultEvent(event) &&
       event.f === f &&
       absences.some((absence) => absence.node === nodeOf(event) && absence.to !== null && isGoneAt(absence, position)),
   );

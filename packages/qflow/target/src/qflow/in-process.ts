@@ -28,7 +28,7 @@ import { answerBlock } from './blocks.ts';
 import { answerBroadcast } from './broadcast.ts';
 import { qflowClient } from './client.ts';
 import { answerInProcess } from './documents.ts';
-import type { Deed } from './harmed-node/follow-harm.ts';
+import type { Injector } from './harmed-node/follow-harm.ts';
 import { harmedPorts } from './harmed-node/harmed-ports.ts';
 import { withHorizon } from './horizon.ts';
 import { withKnobs } from './knobs.ts';
@@ -135,7 +135,7 @@ function inProcessNode(
   }
   const crypto =
     checkpoint === undefined ? ports.crypto : (seating.sit(checkpoint.seats) ?? seating.watch(checkpoint.seats));
-  const { ports: wrapped, deeds } = harmedPorts(
+  const { ports: wrapped, injectors } = harmedPorts(
     { ...ports, crypto, network },
     {
       ...configuration,
@@ -144,7 +144,7 @@ function inProcessNode(
       keysIn: (epoch) => operators.keysIn(self, epoch),
     },
   );
-  const deedOf = (harm: string): Deed | undefined => (deeds as Readonly<Record<string, Deed>>)[harm];
+  const injectorOf = (harm: string): Injector | undefined => (injectors as Readonly<Record<string, Injector>>)[harm];
   const node = createMember(
     wrapped,
     configuration,
@@ -154,8 +154,8 @@ function inProcessNode(
   operators.follow(self, node);
   return {
     harmed: {
-      set: (harm, level) => deedOf(harm)?.set(level as never),
-      account: (harm) => deedOf(harm)?.account?.() ?? null,
+      set: (harm, level) => injectorOf(harm)?.set(level as never),
+      account: (harm) => injectorOf(harm)?.account?.() ?? null,
     },
     ask(question, answer) {
       const asked = question as Request | DocumentQuestion | BroadcastQuestion | BlockQuestion | typeof quarantines;

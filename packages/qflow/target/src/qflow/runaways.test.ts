@@ -1,4 +1,4 @@
-import { isDeed, isNodeEvent } from '@qflow/checkers';
+import { isFaultEvent, isNodeEvent } from '@qflow/checkers';
 import { RunHealing, recordHistory } from '@qflow/core';
 import { simulation } from '@qflow/environments';
 import { runawaySteps } from '@qflow/plugin';
@@ -22,18 +22,18 @@ test('flows that run away are started until they are aborted, and then none is u
     await healing.now();
     expect(await fault.proveHealed!(cluster, cluster.nodes, captured)).toMatchObject({ proved: true });
     expect(await cluster.residue()).toEqual([]);
-    const startedBefore = history.deeds();
+    const startedBefore = history.injectionCount();
     // Once more changes nothing.
     const { owner } = captured as { readonly owner: string };
     await cluster.undo({ undo: 'lift', harm: 'steps.run-away', on: owner });
-    expect(history.deeds()).toBe(startedBefore);
+    expect(history.injectionCount()).toBe(startedBefore);
     await cluster.clock.sleep(1_000);
   } finally {
     await cluster.stop();
   }
 
   const { events } = history.frozen();
-  const aborted = events.filter(isDeed).find(({ f }) => f === 'steps.abort')!;
+  const aborted = events.filter(isFaultEvent).find(({ f }) => f === 'steps.abort')!;
   const started = events.filter(isNodeEvent).filter(({ event }) => event === 'execution-started');
   expect(aborted.value).toMatchObject({ refused: 0, unknown: 0 });
   expect(new Set(started.map(({ value }) => (value as { readonly execution: string }).execution)).size).toBe(

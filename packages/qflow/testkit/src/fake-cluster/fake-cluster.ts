@@ -89,8 +89,8 @@ export function fakeCluster(
   });
   const nodeOf = (process: ProcessIdentity): FakeNode | undefined =>
     system.nodes.find((node) => node.index + 1 === process.pid && String(node.incarnation) === process.startTime);
-  const deed = (f: string, node: ClusterNode, more: Record<string, Json> = {}): void =>
-    history.deed({ f, phase: 'invoked', value: { node: node.name, ...more } });
+  const recordEvent = (f: string, node: ClusterNode, more: Record<string, Json> = {}): void =>
+    history.faultEvent({ f, phase: 'invoked', value: { node: node.name, ...more } });
   const become = (node: ClusterNode, state: FakeNode['state']): void => {
     fake(node).state = state;
     system.changed();
@@ -108,23 +108,23 @@ export function fakeCluster(
       return fake(node).state;
     },
     async kill(node) {
-      deed('processes.kill', node);
+      recordEvent('processes.kill', node);
       if (flaws.killDoesNothing) return;
       become(node, 'gone');
       system.died(fake(node));
     },
     async terminate(node) {
-      deed('processes.terminate', node);
+      recordEvent('processes.terminate', node);
       await clock.sleep(50);
       become(node, 'gone');
       return { exitCode: 0, tookMs: 50 };
     },
     async pause(node) {
-      deed('processes.pause', node);
+      recordEvent('processes.pause', node);
       become(node, 'paused');
     },
     async resume(node) {
-      deed('processes.resume', node);
+      recordEvent('processes.resume', node);
       become(node, 'running');
     },
     async start(node) {
@@ -139,7 +139,7 @@ export function fakeCluster(
       const isArmed = isHarmed(node, stopArmed);
       for (const on of harmed.values()) on.delete(node.name);
       started.state = 'running';
-      deed('processes.restart', node);
+      recordEvent('processes.restart', node);
       system.started(started);
       if (isArmed && !flaws.neverReachesEvents) {
         void clock.sleep(20).then(() => {
@@ -159,17 +159,17 @@ export function fakeCluster(
   const disks: DiskControl = {
     async wipe(node) {
       idle(node);
-      deed('disks.wipe', node);
+      recordEvent('disks.wipe', node);
       Object.assign(fake(node), { bytes: 0, height: 0, damage: 'none', chunks: 0 });
     },
     async tear(node) {
       idle(node);
-      deed('disks.tear', node);
+      recordEvent('disks.tear', node);
       Object.assign(fake(node), { bytes: fake(node).bytes - 7, damage: 'torn' });
     },
     async flip(node) {
       idle(node);
-      deed('disks.flip', node);
+      recordEvent('disks.flip', node);
       fake(node).damage = 'flipped';
     },
     usedBytes: async (node) => fake(node).bytes,
@@ -192,7 +192,7 @@ export function fakeCluster(
   const blocks: BlockDisks = {
     async damage(node) {
       idle(node);
-      deed('disks.damage-blocks', node);
+      recordEvent('disks.damage-blocks', node);
       fake(node).hasTrueBlocks = false;
     },
     digests: async (node) => ({ a: fake(node).hasTrueBlocks ? 'a' : 'b' }),

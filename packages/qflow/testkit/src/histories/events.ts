@@ -19,7 +19,7 @@ export const said = (node: string, event: string, value: Json = null): Unplaced 
   value,
   honest: true,
 });
-export const deed = (f: string, stage: 'invoked' | 'proved' | 'healed', value: Json): Unplaced => ({
+export const faultEvent = (f: string, stage: 'invoked' | 'proved' | 'healed', value: Json): Unplaced => ({
   process: 'nemesis',
   type: 'info',
   f,

@@ -4,15 +4,15 @@ import { type Effect, standingOf } from './effects.ts';
 import { lost, type Outcome } from './outcome.ts';
 import { type Storm, tryInStorm } from './storm.ts';
 
-const deeds = ['unreached', 'none', 'pass', 'inconclusive', 'fail', 'aborted', 'lost'] as const;
-type Deed = (typeof deeds)[number];
+const actions = ['unreached', 'none', 'pass', 'inconclusive', 'fail', 'aborted', 'lost'] as const;
+type Action = (typeof actions)[number];
 
 interface FakeBug {
   readonly name: string;
   /** Of the bugs that are on in one function, only the first shows. */
   readonly inFunction: number;
   /** By storm. A verdict stands for another history that ends so. */
-  readonly does: readonly Deed[];
+  readonly does: readonly Action[];
 }
 
 const STORMS = 6;
@@ -23,7 +23,7 @@ function outcomeOf(bugs: readonly FakeBug[], seed: number, on: readonly string[]
     .filter(({ name }) => on.includes(name))
     .filter((bug, _, all) => all.find(({ inFunction }) => inFunction === bug.inFunction) === bug)
     .map(({ does }) => does[seed - 1]!)
-    .filter((deed) => deed !== 'none' && deed !== 'unreached');
+    .filter((action) => action !== 'none' && action !== 'unreached');
   if (shown.includes('lost')) return lost('it hung');
   const reached = bugs.filter(({ does }) => does[seed - 1] !== 'unreached').map(({ name }) => name);
   // Two bugs that show fail together, whatever each does alone.
@@ -55,20 +55,20 @@ async function tryAll(
 }
 
 function standingAlone({ name, does }: FakeBug) {
-  const seed = 1 + does.findIndex((deed) => deed === 'fail' || deed === 'aborted');
+  const seed = 1 + does.findIndex((action) => action === 'fail' || action === 'aborted');
   const tried = seed === 0 ? does : does.slice(0, seed);
   return {
     tried: tried.length,
-    reached: tried.filter((deed) => deed !== 'unreached').length,
-    changed: tried.filter((deed) => deed !== 'unreached' && deed !== 'none').length,
-    worse: tried.filter((deed) => deed === 'inconclusive' || deed === 'lost').length,
+    reached: tried.filter((action) => action !== 'unreached').length,
+    changed: tried.filter((action) => action !== 'unreached' && action !== 'none').length,
+    worse: tried.filter((action) => action === 'inconclusive' || action === 'lost').length,
     find: seed === 0 ? null : { seed, reason: name },
   };
 }
 
-const anyDeed = fc.oneof({ arbitrary: fc.constant<Deed>('none'), weight: 4 }, fc.constantFrom(...deeds));
+const anyAction = fc.oneof({ arbitrary: fc.constant<Action>('none'), weight: 4 }, fc.constantFrom(...actions));
 const anyBugs = fc
-  .array(fc.record({ inFunction: fc.nat(8), does: fc.array(anyDeed, { minLength: STORMS, maxLength: STORMS }) }), {
+  .array(fc.record({ inFunction: fc.nat(8), does: fc.array(anyAction, { minLength: STORMS, maxLength: STORMS }) }), {
     maxLength: 20,
     size: 'max',
   })
@@ -89,7 +89,7 @@ test('groups show what each bug shows alone, in any order of storms, and whereve
 });
 
 test('bugs that change nothing come to share one run', async () => {
-  const does = seeds.map((): Deed => 'none');
+  const does = seeds.map((): Action => 'none');
   const bugs = Array.from({ length: 12 }, (_, place) => ({ name: `bug-${place}`, inFunction: place, does }));
   const effects = new Map<string, Effect>();
   await tryAll(bugs, seeds.slice(0, -1), effects);

@@ -1,7 +1,7 @@
 import type { z } from 'zod';
 
 /**
- * One way to harm a cluster. Its name is the capability that a fault needs for it, and its deed in the history. Whatever
+ * One way to harm a cluster. Its name is the capability that a fault needs for it, and its fault event in the history. Whatever
  * deals with harm goes through the table of all of them, and knows none by name.
  */
 export interface Harm<Name extends string = string> {
@@ -30,7 +30,7 @@ export interface LastingHarm<Name extends string = string, Level = unknown> exte
   readonly stops?: boolean;
   /** Whether a node that is gone can be harmed so, from the first moment of its next life on. */
   readonly startsWithLife?: boolean;
-  /** Name of the deed that ends it. */
+  /** Name of the fault event that ends it. */
   readonly ends: string;
   left(on: string): string;
 }

@@ -13,10 +13,10 @@ function breakerOf(killed: readonly string[], exited = 'db', value: Json = { une
   nowMs = 2_000;
   history.phase('harm');
   nowMs = 2_100;
-  for (const node of killed) history.deed({ f: 'processes.kill', phase: 'invoked', value: { node } });
+  for (const node of killed) history.faultEvent({ f: 'processes.kill', phase: 'invoked', value: { node } });
   history.nodeEvent({ node: exited, event: 'process-exited', value, honest: true, time: 2.1e9 });
   nowMs = 6_000;
-  history.deed({ f: 'crash', phase: 'healed', value: { nodes: killed } });
+  history.faultEvent({ f: 'crash', phase: 'healed', value: { nodes: killed } });
   const calls = Array.from({ length: 160 }, (_, place) => {
     const outcome = place >= 40 && place < 100 ? 'broken' : 'ok';
     return { startNs: place * 50e6, endNs: place * 50e6 + 1e6, outcome, isSetup: false, kind: 1, request: 2 };

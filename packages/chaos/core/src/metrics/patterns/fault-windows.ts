@@ -1,9 +1,9 @@
-import { type History, isDeed } from '@qflow/checkers';
+import { type History, isFaultEvent } from '@qflow/checkers';
 import type { DirectedLink } from '../../cluster/controls.ts';
 import type { Span } from '../measured.ts';
 import type { Traffic } from './traffic.ts';
 
-interface FaultEvent {
+interface FaultFields {
   readonly node?: string;
   readonly rule?: string;
   readonly links?: readonly DirectedLink[];
@@ -30,15 +30,15 @@ export function faultWindows(
   atMs: (timeNs: number) => number,
 ): { readonly under: Traffic['under']; readonly windows: readonly Span[] } | null {
   const events = history.events
-    .filter(isDeed)
+    .filter(isFaultEvent)
     .filter(({ phase }) => phase !== 'proved')
     .map(({ f, phase, time, value }) => ({
-      ...(value as FaultEvent),
+      ...(value as FaultFields),
       f: phase === 'healed' ? phase : f,
       atMs: atMs(time),
     }));
   const injections = events.filter(({ f }) => !removals.includes(f));
-  const isOnLink = ({ node, links = [] }: FaultEvent): boolean =>
+  const isOnLink = ({ node, links = [] }: FaultFields): boolean =>
     node === to ||
     (links.some((link) => link.from === from) && links.every((link) => link.from === to || link.to === to));
   const [under, ...others] = new Set(injections.map(({ f, what }) => failureOf(f, what?.status)));

@@ -1,4 +1,4 @@
-import { isDeed } from '@qflow/checkers';
+import { isFaultEvent } from '@qflow/checkers';
 import { damageBlocks } from '@qflow/plugin';
 import { type FakeCluster, type Flaws, fakeCluster, virtualClock } from '@qflow/testkit';
 import { expect, test } from 'vitest';
@@ -30,7 +30,7 @@ interface World {
   readonly registered: readonly Registered[];
   readonly cut: AbortController;
   states(): readonly string[];
-  deeds(): readonly string[];
+  faultEvents(): readonly string[];
   run(...timeline: TimelineEntry[]): Promise<void>;
 }
 
@@ -66,10 +66,10 @@ function world(flaws: Flaws = {}, size = 7, injectWithinMs = 1_000): World {
     registered,
     cut,
     states: () => cluster.system.nodes.map(({ state }) => state),
-    deeds: () =>
+    faultEvents: () =>
       history
         .frozen()
-        .events.filter(isDeed)
+        .events.filter(isFaultEvent)
         .map(({ f, phase }) => `${f} ${phase}`),
     run: (...timeline) => injector.run(scheduled(timeline), cut.signal),
   };
@@ -132,23 +132,25 @@ test.each([
     damageBlocks({ nodes: anyNode }),
     ['processes.kill', 'disks.damage-blocks', 'damage-blocks', 'processes.restart', 'damage-blocks'],
   ],
-])('%s is done, proved and healed, and each deed stands in the history', async (_, fault, deeds) => {
-  const { run, injector, states, registered, deeds: recorded } = world();
+])('%s is done, proved and healed, and each fault event stands in the history', async (_, fault, faultEvents) => {
+  const { run, injector, states, registered, faultEvents: recorded } = world();
 
   await run(at(100, fault, { lastsMs: 500 }));
 
   const usual = fault.name === 'pause' ? 'processes.resume' : 'processes.start';
-  expect(registered.map(({ undo }) => undo.undo)).toEqual(deeds.includes('disks.flip') ? [usual, 'lift'] : [usual]);
+  expect(registered.map(({ undo }) => undo.undo)).toEqual(
+    faultEvents.includes('disks.flip') ? [usual, 'lift'] : [usual],
+  );
   expect(new Set(registered.map(({ notAfterMs }) => notAfterMs))).toEqual(new Set([120_500]));
 
   expect(injector.records()).toMatchObject([{ proof: { proved: true }, healed: { proved: true } }]);
   expect(new Set(states())).toEqual(new Set(['running']));
-  expect(recorded().map((deed) => deed.split(' ')[0])).toEqual(deeds);
+  expect(recorded().map((faultEvent) => faultEvent.split(' ')[0])).toEqual(faultEvents);
   expect(recorded().at(-1)).toMatch(/healed$/);
 });
 
 test('one by one, each waits until the one before is healed, however late that is', async () => {
-  const { cut, injector, deeds } = world();
+  const { cut, injector, faultEvents } = world();
   const timeline = [
     at(0, pause({ nodes: anyNode }), { lastsMs: 500 }),
     at(100, crash({ nodes: anyNode }), { lastsMs: 100 }),
@@ -156,7 +158,7 @@ test('one by one, each waits until the one before is healed, however late that i
 
   await injector.run({ ...scheduled(timeline), isOneByOne: true }, cut.signal);
 
-  expect(deeds().filter((deed) => /^(pause|crash) /.test(deed))).toEqual([
+  expect(faultEvents().filter((faultEvent) => /^(pause|crash) /.test(faultEvent))).toEqual([
     'pause proved',
     'pause healed',
     'crash proved',
@@ -185,13 +187,13 @@ test.each([
 });
 
 test('harms nobody once nobody would undo it', async () => {
-  const { run, injector, cluster, deeds } = world();
+  const { run, injector, cluster, faultEvents } = world();
   Object.assign(cluster, { uncared: () => 'the watchdog has ended' });
 
   await run(at(100, crash({ nodes: anyNode })));
 
   expect(injector.records()).toMatchObject([{ reason: expect.stringContaining('the watchdog has ended') }]);
-  expect(deeds()).toEqual([]);
+  expect(faultEvents()).toEqual([]);
 });
 
 test('a crash that had no effect is not proved', async () => {
@@ -204,25 +206,25 @@ test('a crash that had no effect is not proved', async () => {
 });
 
 test('a relapse whose event does not come is not proved, and leaves the node running with nothing armed', async () => {
-  const { run, injector, states, deeds } = world({ neverReachesEvents: true }, 7, 20_000);
+  const { run, injector, states, faultEvents } = world({ neverReachesEvents: true }, 7, 20_000);
 
   await run(at(0, relapse({ nodes: anyNode, event: 'chunk', nth: 1, times: 2 })));
 
   const reason = expect.stringContaining('until "chunk"');
   expect(injector.records()).toMatchObject([{ proof: { proved: false, reason } }]);
   expect(new Set(states())).toEqual(new Set(['running']));
-  expect(deeds().at(-1)).toMatch(/^(relapse healed|processes.restart invoked)$/);
+  expect(faultEvents().at(-1)).toMatch(/^(relapse healed|processes.restart invoked)$/);
 });
 
 test.each([
   ['again and again', {}, true],
   ['once, where the event never comes', { neverReachesEvents: true }, false],
 ])('a crash loop kills %s, and says how often at the event', async (_, flaws, isReached) => {
-  const { run, injector, states, deeds } = world(flaws, 7, 20_000);
+  const { run, injector, states, faultEvents } = world(flaws, 7, 20_000);
 
   await run(at(0, crashLoop({ nodes: anyNode, event: 'chunk', nth: 1, forMs: 2_000 }), { lastsMs: 10 }));
 
-  const kills = deeds().filter((deed) => deed === 'processes.kill invoked').length;
+  const kills = faultEvents().filter((faultEvent) => faultEvent === 'processes.kill invoked').length;
   const deathsAtEvent = [isReached ? expect.toBeOneOf([kills - 1, kills]) : 0];
   expect(kills > 3).toBe(isReached);
   expect(injector.records()).toMatchObject([{ proof: { evidence: { deathsAtEvent } }, healed: { proved: true } }]);
@@ -298,12 +300,12 @@ test.each([
 });
 
 test('kills a node that has stopped itself at the very event', async () => {
-  const { run, injector, deeds } = world();
+  const { run, injector, faultEvents } = world();
 
   await run(when('proposal-half-sent', crash({ nodes: 'leader' }), { afterMs: 10 }));
 
   expect(injector.records()).toMatchObject([{ nodes: ['n1'], proof: { proved: true } }]);
-  expect(deeds().slice(0, 2)).toEqual(['trace.arm invoked', 'processes.kill invoked']);
+  expect(faultEvents().slice(0, 2)).toEqual(['trace.arm invoked', 'processes.kill invoked']);
 });
 
 test('takes an armed stop back when the event does not come, and says so', async () => {
@@ -405,14 +407,14 @@ test('does not hold up later faults for a node that is down to the end', async (
 });
 
 test('harms nobody who is armed for another fault before that harm is proved', async () => {
-  const { run, injector, deeds } = world();
+  const { run, injector, faultEvents } = world();
   await run(
     when('proposed', pause({ nodes: 'leader' }), { afterMs: 0, lastsMs: 50 }),
     at(10, crash({ nodes: { names: ['n1'] } })),
   );
 
   expect(injector.records()).toMatchObject([{ proof: { proved: true } }, { proof: { proved: true } }]);
-  expect(deeds().slice(0, 3)).toEqual(['trace.arm invoked', 'processes.pause invoked', 'pause proved']);
+  expect(faultEvents().slice(0, 3)).toEqual(['trace.arm invoked', 'processes.pause invoked', 'pause proved']);
 });
 
 test('refuses to harm more nodes at once than are tolerated, those of all faults together', async () => {
@@ -435,12 +437,12 @@ test('waits for room while an earlier fault is healed', async () => {
 });
 
 test('harms nobody when the state of the nodes cannot be seen', async () => {
-  const { run, injector, deeds } = world({ stateThrows: true });
+  const { run, injector, faultEvents } = world({ stateThrows: true });
 
   await run(at(0, crash({ nodes: { names: ['n1'] } })));
 
   expect(injector.records()).toMatchObject([{ effective: null, reason: expect.stringContaining('at once') }]);
-  expect(deeds()).toEqual([]);
+  expect(faultEvents()).toEqual([]);
 });
 
 test('hits the nodes of an earlier entry again by its label', async () => {

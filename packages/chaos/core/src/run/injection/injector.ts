@@ -50,7 +50,7 @@ const defaultBounds = (startsWithinMs = 0): InjectorBounds => ({
 });
 
 /**
- * Applies a schedule's faults: picks the victims, asks the gate, injects, proves, heals, and writes down each deed.
+ * Applies a schedule's faults: picks the victims, asks the gate, injects, proves, heals, and writes down each fault event.
  * A fault that throws, hangs or lies is survived: its healing is a scope of the run's own, and runs all the same.
  */
 export class FailureInjector {
@@ -199,16 +199,16 @@ export class FailureInjector {
     injection.injectedAtMs = sinceStartMs();
     onStage?.(describeFault(fault), 'injected');
 
-    const before = history.deeds();
-    let deed: Promise<Json> | undefined;
+    const before = history.injectionCount();
+    let injecting: Promise<Json> | undefined;
     try {
       const watchForLapse = lapseWatcher(cluster, injection, sinceStartMs);
       const withinMs = this.#bounds.injectWithinMs + (fault.timeoutMs ?? 0);
       const captured = await bounded(cluster.clock, withinMs, `injecting "${fault.name}"`, () => {
-        deed = fault.inject(this.#clusterFor(fault), injection.victims, injection.scope);
-        return deed;
+        injecting = fault.inject(this.#clusterFor(fault), injection.victims, injection.scope);
+        return injecting;
       });
-      if (history.deeds() === before) throw new Error('it asked nothing of the cluster, so nothing was done');
+      if (history.injectionCount() === before) throw new Error('it asked nothing of the cluster, so nothing was done');
       injection.captured = captured;
       await goOn(injection);
       await this.#prove(injection, captured);
@@ -218,7 +218,7 @@ export class FailureInjector {
       onStage?.(describeFault(fault), 'unproved');
       await this.#heal(injection);
       // One that hangs may do its harm later still, after its undo has run.
-      if (thrown instanceof TookTooLong) this.#healWhenLate(injection, deed);
+      if (thrown instanceof TookTooLong) this.#healWhenLate(injection, injecting);
     }
     if (healing.isClosed) {
       // Harm that was under way while the run was healed for good is undone once more.
@@ -239,7 +239,7 @@ export class FailureInjector {
     const proof = soundProof(found);
     injection.proof = proof;
     if (proof.proved) {
-      history.deed({
+      history.faultEvent({
         f: fault.name,
         phase: 'proved',
         value: {
@@ -294,7 +294,7 @@ export class FailureInjector {
     // Not before: the next fault at the same node would look like a remainder of this one.
     this.#victims.release(injection);
     if (injection.healed.proved) {
-      history.deed({ f: fault.name, phase: 'healed', value: { nodes: injection.harmed } });
+      history.faultEvent({ f: fault.name, phase: 'healed', value: { nodes: injection.harmed } });
       onStage?.(describeFault(fault), 'healed');
     }
   }
@@ -323,11 +323,11 @@ export class FailureInjector {
     return Object.hasOwn(faultCatalogue, data.kind) ? cluster : withReleasedControls(cluster);
   }
 
-  #healWhenLate(injection: Injection, deed: Promise<Json> | undefined): void {
+  #healWhenLate(injection: Injection, injecting: Promise<Json> | undefined): void {
     const again = async (): Promise<void> => {
       if (!this.#over) await injection.scope.again();
     };
-    deed?.then(again, again);
+    injecting?.then(again, again);
   }
 }
 

@@ -12,7 +12,7 @@ interface Additions {
 export function withCommands(
   cluster: Cluster,
   host: CommandHost | undefined,
-  history: Pick<HistoryRecorder, 'deed'>,
+  history: Pick<HistoryRecorder, 'faultEvent'>,
 ): Additions {
   if (host === undefined) return { cluster: {}, healing: {} };
   const inRealTime = (work: Promise<void>): Promise<void> => cluster.clock.holdDuring?.(work) ?? work;
@@ -24,7 +24,7 @@ export function withCommands(
           await inRealTime(host.register(undo, notAfterMs));
           // No control sees the effect that follows, so its undo stands for it in the history.
           const value = { fault: undo.fault ?? null, node: undo.on ?? null };
-          history.deed({ f: 'command', phase: 'invoked', value });
+          history.faultEvent({ f: 'command', phase: 'invoked', value });
         },
         undo: (undo) => inRealTime(host.undo(undo)),
       },

@@ -36,7 +36,7 @@ export async function runRounds(stage: Stage, forMs: number, pace: Pace | undefi
         clock.sleep(schedule.harmMs, signal).catch(() => undefined),
       ]);
       if (signal.aborted || !settings.autoRecovery) return;
-      history.deed({ f: 'round.end', phase: 'invoked', value: { round } });
+      history.faultEvent({ f: 'round.end', phase: 'invoked', value: { round } });
       await injector.healRound();
       if (!(await recoversBetweenRounds(stage))) return;
       if (experiment.injectsOnce === true) break;

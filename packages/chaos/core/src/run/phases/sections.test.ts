@@ -1,4 +1,4 @@
-import { type HistoryEvent, isDeed, isOperation, linearizable, recovered } from '@qflow/checkers';
+import { type HistoryEvent, isFaultEvent, isOperation, linearizable, recovered } from '@qflow/checkers';
 import { fakeEnvironment, fakeTarget } from '@qflow/testkit';
 import { describe, expect, test } from 'vitest';
 import type { Environment } from '../../cluster/environment.ts';
@@ -53,7 +53,7 @@ async function run(timeline: readonly TimelineEntry[], { refusesForMs = 0, unrea
   });
   const historyEvent = (event: HistoryEvent): void => {
     events.push(event);
-    if (isDeed(event) && event.f === 'processes.kill') killsMs.push(event.time / 1e6);
+    if (isFaultEvent(event) && event.f === 'processes.kill') killsMs.push(event.time / 1e6);
   };
   const target = { ...fakeTarget, promises: {} };
   const runner = new ChaosTestRunner({ environment, target, settings: settingsSchema.parse({}), seed: 7, runId: 'r1' });
@@ -69,8 +69,8 @@ describe('a quiet phase', () => {
 
   test('has no request from its first fault to the removal of its last, and is no outage', async () => {
     const { verdict, events, faults } = await run(quiet);
-    const from = events.findIndex((event) => isDeed(event) && event.f === 'processes.kill');
-    const to = events.findLastIndex((event) => isDeed(event) && event.phase === 'healed');
+    const from = events.findIndex((event) => isFaultEvent(event) && event.f === 'processes.kill');
+    const to = events.findLastIndex((event) => isFaultEvent(event) && event.phase === 'healed');
 
     expect(verdict).toBe('pass');
     expect(events.slice(from, to).filter(isOperation)).toEqual([]);

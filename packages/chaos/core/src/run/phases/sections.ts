@@ -83,14 +83,14 @@ const skipped = (section: Section): Schedule => ({
 
 async function pauseLoad({ load, processes, history, experiment, cluster: { clock }, cut }: Stage): Promise<void> {
   load!.pause();
-  history.deed({ f: LOAD_PAUSED, phase: 'invoked', value: {} });
+  history.faultEvent({ f: LOAD_PAUSED, phase: 'invoked', value: {} });
   const endNs = clock.nowNs() + experiment.workload.timeoutMs * 1e6;
   while (processes.openOperations > 0 && clock.nowNs() < endNs) await clock.sleep(POLL_MS, cut.signal);
   await clock.sleep(SETTLE_MS, cut.signal);
 }
 
 async function resumeLoad({ load, history }: Stage, pace: Pace | undefined): Promise<void> {
-  history.deed({ f: LOAD_RESUMED, phase: 'invoked', value: {} });
+  history.faultEvent({ f: LOAD_RESUMED, phase: 'invoked', value: {} });
   load!.resume();
   await pace?.service();
 }

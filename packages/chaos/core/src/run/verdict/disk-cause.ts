@@ -1,4 +1,4 @@
-import type { DeedEvent } from '@qflow/checkers';
+import type { FaultEvent } from '@qflow/checkers';
 import { type CorruptedFile, diskEvents, type FileLoss, type PowerLoss } from '../../cluster/volumes.ts';
 
 const NAMED_FILES = 2;
@@ -45,7 +45,7 @@ function describePowerLoss(loss: PowerLoss): string {
 }
 
 /** A fault event of a disk as a sentence; undefined for one that explains no failure. */
-export function describeDiskEvent({ f, value }: DeedEvent): string | undefined {
+export function describeDiskEvent({ f, value }: FaultEvent): string | undefined {
   if (f === diskEvents.powerOff) return describePowerLoss(value as PowerLoss);
   if (f === diskEvents.ruleRemoved) return describeError(value as PowerLoss);
   if (f !== diskEvents.corrupted) return undefined;
@@ -59,7 +59,7 @@ const safeReplacement =
   'To replace a file: write a new one, fsync it, rename it, fsync the directory, and then respond.';
 
 /** The usual fix for a failure after this event; undefined where the check's own advice fits. */
-export function adviceAfter({ f, value }: DeedEvent): string | undefined {
+export function adviceAfter({ f, value }: FaultEvent): string | undefined {
   if (f === diskEvents.corrupted) return 'Store a checksum with each record, and refuse to go on where one is wrong.';
   const { hits, files: [loss] = [] } = value as Pick<PowerLoss, 'hits'> & Partial<PowerLoss>;
   if (hits.error)

@@ -73,7 +73,7 @@ test.each([
   const read = { process: 0, f: 'read', key: 'k', value: null } as const;
   const history = recordHistory();
   history.startClock({ nowNs: () => 0 });
-  history.deed({ f: corrupted[0], phase: 'invoked', value: { node: 'n1', ...corrupted[1] } });
+  history.faultEvent({ f: corrupted[0], phase: 'invoked', value: { node: 'n1', ...corrupted[1] } });
   history.phase(FINAL_READS);
   history.operation({ ...read, type: 'invoke' });
   history.operation({ ...read, type: 'fail', error, cause });

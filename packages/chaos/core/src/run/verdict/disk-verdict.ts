@@ -1,4 +1,4 @@
-import { type Checker, type DeedEvent, FINAL_READS, type History, isDeed, operations } from '@qflow/checkers';
+import { type Checker, type FaultEvent, FINAL_READS, type History, isFaultEvent, operations } from '@qflow/checkers';
 import { messageOf } from '../../cluster/bounded.ts';
 import { causeOf } from '../../cluster/cause.ts';
 import { NodeDidNotStart } from '../../cluster/starting.ts';
@@ -7,7 +7,7 @@ import type { CheckResult } from '../../result/result.ts';
 import { adviceAfter, describeDiskEvent } from './disk-cause.ts';
 
 type Fields = Readonly<Record<'node' | 'reason' | 'damage' | 'refusal' | 'failure', string>>;
-const fieldsOf = ({ value }: DeedEvent): Fields => value as Fields;
+const fieldsOf = ({ value }: FaultEvent): Fields => value as Fields;
 const kinds: readonly string[] = Object.values(diskEvents);
 
 interface FailedStart {
@@ -28,7 +28,7 @@ function subjectOf(
   return category === undefined || category === 'safety' ? 'other' : 'service';
 }
 
-function adviceOf(cause: DeedEvent): { readonly advice?: string } {
+function adviceOf(cause: FaultEvent): { readonly advice?: string } {
   const advice = adviceAfter(cause);
   return advice === undefined ? {} : { advice };
 }
@@ -36,13 +36,15 @@ function adviceOf(cause: DeedEvent): { readonly advice?: string } {
 /** The bearing of a run's disk faults on its verdict. Without any, it changes nothing. */
 export class DiskEvidence {
   readonly #history: History;
-  readonly #events: readonly DeedEvent[];
+  readonly #events: readonly FaultEvent[];
   /** The damage that may explain a failure, in order. */
-  readonly #damage: readonly DeedEvent[];
+  readonly #damage: readonly FaultEvent[];
 
   constructor(history: History) {
     this.#history = history;
-    this.#events = history.events.filter((event): event is DeedEvent => isDeed(event) && kinds.includes(event.f));
+    this.#events = history.events.filter(
+      (event): event is FaultEvent => isFaultEvent(event) && kinds.includes(event.f),
+    );
     this.#damage = this.#events.filter((event) => describeDiskEvent(event) !== undefined && !this.#isRestored(event));
   }
 
@@ -97,7 +99,7 @@ export class DiskEvidence {
   }
 
   /** The latest lost write points to the first damage after it. Any other failure points to the last damage before it. */
-  #causeOf({ evidence }: CheckResult, isLoss: boolean): DeedEvent {
+  #causeOf({ evidence }: CheckResult, isLoss: boolean): FaultEvent {
     const last = this.#damage.at(-1)!;
     const lines = evidence.map((line) => Object(line) as { readonly type?: string; readonly index: number });
     if (!isLoss) return this.#damage.findLast(({ index }) => index < (lines[0]?.index ?? 0)) ?? last;
@@ -111,7 +113,7 @@ export class DiskEvidence {
     return { reason: `needs repair to start. ${describeDiskEvent(cause)}. ${refusal}`, ...adviceOf(cause) };
   }
 
-  #isRestored(event: DeedEvent): boolean {
+  #isRestored(event: FaultEvent): boolean {
     if (event.f !== diskEvents.corrupted) return false;
     const next = this.#events.find((one) => one.index > event.index && fieldsOf(one).node === fieldsOf(event).node);
     return next?.f === diskEvents.repaired;

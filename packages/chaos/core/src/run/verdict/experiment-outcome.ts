@@ -1,4 +1,4 @@
-import { type History, isDeed, isPhase } from '@qflow/checkers';
+import { type History, isFaultEvent, isPhase } from '@qflow/checkers';
 import { messageOf } from '../../cluster/bounded.ts';
 import type { HostReading } from '../../cluster/cluster.ts';
 import type { HistoryRecorder } from '../../cluster/recorder.ts';
@@ -294,7 +294,7 @@ function withSignal(fault: FaultRecord, { events }: History, { experiment, histo
   const { injectedAtMs, healedAtMs, nodes, isRestarted } = fault;
   if (experiment.workload.aroundSignal === undefined || injectedAtMs === null || !isRestarted) return fault;
   const signalAtMs = events
-    .filter(isDeed)
+    .filter(isFaultEvent)
     .filter(
       ({ f, value }) => ['processes.kill', 'processes.terminate'].includes(f) && nodes.includes(Object(value).node),
     )

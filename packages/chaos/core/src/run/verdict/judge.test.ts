@@ -156,7 +156,7 @@ test('a control run passes on safety alone, and says that it was one', () => {
 describe('a system that serves nobody any more', () => {
   type Told = { readonly nodes: readonly string[]; readonly tolerated: number };
   const operation = { process: 1, f: 'read', value: null } as const;
-  const deed = (phase: 'proved' | 'healed', value: Told) =>
+  const faultEvent = (phase: 'proved' | 'healed', value: Told) =>
     ({ process: 'nemesis', type: 'info', f: 'crash', phase, value }) as const;
   const after = (harmed: readonly string[], healedAtMs: number, more: readonly object[] = []) =>
     historyFrom(
@@ -164,7 +164,7 @@ describe('a system that serves nobody any more', () => {
         { time: 0, type: 'phase', phase: 'harm' },
         { time: 100, ...operation, type: 'invoke' },
         { time: 200, ...operation, type: 'ok' },
-        { time: 300, ...deed('proved', { nodes: harmed, tolerated: 1 }) },
+        { time: 300, ...faultEvent('proved', { nodes: harmed, tolerated: 1 }) },
         { time: 900, ...operation, type: 'invoke' },
         ...more,
         { time: healedAtMs, type: 'phase', phase: 'heal' },
@@ -188,8 +188,8 @@ describe('a system that serves nobody any more', () => {
     [
       'one of two faults of its links was healed',
       after([], 20_000, [
-        { time: 1_000, ...deed('proved', { nodes: [], tolerated: 1 }) },
-        { time: 1_100, ...deed('healed', { nodes: [], tolerated: 1 }) },
+        { time: 1_000, ...faultEvent('proved', { nodes: [], tolerated: 1 }) },
+        { time: 1_100, ...faultEvent('healed', { nodes: [], tolerated: 1 }) },
         { time: 1_200, ...operation, type: 'ok' },
         { time: 1_300, ...operation, type: 'invoke' },
       ]),

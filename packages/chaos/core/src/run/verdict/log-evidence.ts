@@ -1,7 +1,7 @@
 import {
   type Evidence,
   type History,
-  isDeed,
+  isFaultEvent,
   isNodeEvent,
   isPhase,
   linesOf,
@@ -62,7 +62,7 @@ export function withLogs(check: CheckResult, history: History, logs: Logs): Chec
   if (moment === undefined) return check;
   if (moment.event === EXITED) return withEndOfLog(check, moment, history, logs);
   const names = namesIn(evidence, moment);
-  const involved = [moment.node, ...history.events.filter(isDeed).flatMap(nodesOf)];
+  const involved = [moment.node, ...history.events.filter(isFaultEvent).flatMap(nodesOf)];
   const lines = [...logs].flatMap(([node, all]) =>
     mostTelling(all, moment, names, involved.includes(node)).map((line) => quoted(node, line)),
   );

@@ -1,4 +1,12 @@
-import { type DeedEvent, type History, isDeed, isOperation, isPhase, LOAD_RESUMED, nodesOf } from '@qflow/checkers';
+import {
+  type FaultEvent,
+  type History,
+  isFaultEvent,
+  isOperation,
+  isPhase,
+  LOAD_RESUMED,
+  nodesOf,
+} from '@qflow/checkers';
 import type { FaultRecord } from '../../result/result.ts';
 import { isServed } from '../../workloads/driver.ts';
 
@@ -31,31 +39,31 @@ export function standstillOf(history: History, faults: readonly FaultRecord[]): 
 
   const under = events.filter(({ index }) => index > start.index && index < end.index).filter(isOperation);
   const served = under.filter(isServed);
-  const resumed = events.findLast((event) => isDeed(event) && event.f === LOAD_RESUMED) ?? start;
+  const resumed = events.findLast((event) => isFaultEvent(event) && event.f === LOAD_RESUMED) ?? start;
   const last = served.findLast(({ index }) => index > resumed.index) ?? resumed;
   const lastedMs = (end.time - last.time) / 1e6;
   const asked = under.filter(({ type, index }) => type === 'invoke' && index > last.index).length;
   if (lastedMs < STANDSTILL_MS || asked === 0) return null;
 
-  const harmed = harmedWithin(events.filter(isDeed), last.index, end.index);
+  const harmed = harmedWithin(events.filter(isFaultEvent), last.index, end.index);
   return harmed === null ? null : { lastedMs, asked, harmed };
 }
 
 /** Who was harmed in a time, or null where that was more than is tolerated at once, or is not counted in nodes. */
-function harmedWithin(deeds: readonly DeedEvent[], from: number, to: number): readonly string[] | null {
+function harmedWithin(faultEvents: readonly FaultEvent[], from: number, to: number): readonly string[] | null {
   // Two faults of one kind may run at once, and each has a healing of its own.
   const running: { readonly name: string; readonly nodes: readonly string[] }[] = [];
   const harmedNow = () => running.map(({ nodes }) => nodes);
   let tolerated = Number.POSITIVE_INFINITY;
   const states = [{ index: Number.NEGATIVE_INFINITY, harmed: harmedNow(), tolerated }];
-  for (const deed of deeds.filter(({ phase }) => phase !== 'invoked')) {
-    const nodes = nodesOf(deed);
-    const name = JSON.stringify([deed.f, nodes]);
+  for (const faultEvent of faultEvents.filter(({ phase }) => phase !== 'invoked')) {
+    const nodes = nodesOf(faultEvent);
+    const name = JSON.stringify([faultEvent.f, nodes]);
     const place = running.findIndex((one) => one.name === name);
-    if (deed.phase === 'proved') running.push({ name, nodes });
+    if (faultEvent.phase === 'proved') running.push({ name, nodes });
     else if (place >= 0) running.splice(place, 1);
-    tolerated = toleratedIn(deed) ?? tolerated;
-    states.push({ index: deed.index, harmed: harmedNow(), tolerated });
+    tolerated = toleratedIn(faultEvent) ?? tolerated;
+    states.push({ index: faultEvent.index, harmed: harmedNow(), tolerated });
   }
   const within = states.filter(({ index }, place) => index < to && (states[place + 1]?.index ?? to) > from);
   const isSurvivable = within.every((state) => {
@@ -64,7 +72,7 @@ function harmedWithin(deeds: readonly DeedEvent[], from: number, to: number): re
   return isSurvivable ? [...new Set(within.flatMap(({ harmed }) => harmed.flat()))].sort() : null;
 }
 
-function toleratedIn({ value }: DeedEvent): number | undefined {
+function toleratedIn({ value }: FaultEvent): number | undefined {
   const said = (value as { readonly tolerated?: unknown } | null)?.tolerated;
   return typeof said === 'number' ? said : undefined;
 }

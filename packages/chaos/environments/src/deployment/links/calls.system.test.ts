@@ -38,7 +38,7 @@ beforeAll(async () => {
   for (const index of [0, 1])
     await links.lead(index, { host: '127.0.0.1', port: (server.address() as AddressInfo).port });
   cluster = {
-    links: linkControl(links, { deed() {} }),
+    links: linkControl(links, { faultEvent() {} }),
     clock: hostClock,
     random: createRandom(1),
   } as unknown as Cluster;

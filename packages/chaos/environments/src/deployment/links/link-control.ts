@@ -16,8 +16,8 @@ export interface ProxiedLinks extends LinkControl {
   closeProbe(): Promise<void>;
 }
 
-/** Rules in the proxies between nodes. Each deed is in the history once the proxies have taken it. */
-export function linkControl(links: Links, history: Pick<HistoryRecorder, 'deed'>): ProxiedLinks {
+/** Rules in the proxies between nodes. Each fault event is in the history once the proxies have taken it. */
+export function linkControl(links: Links, history: Pick<HistoryRecorder, 'faultEvent'>): ProxiedLinks {
   const prober = linkProber(links);
   const applied = new Map<string, AppliedRule>();
   let ids = 0;
@@ -40,7 +40,7 @@ export function linkControl(links: Links, history: Pick<HistoryRecorder, 'deed'>
       }
       applied.set(id, wanted);
       await links.apply({ id, rule, seed, connectionShare }, on);
-      history.deed({
+      history.faultEvent({
         f: `links.${rule.kind}`,
         value: { rule: id, links: plain(on), what: { ...rule } as never },
         phase: 'invoked',
@@ -51,7 +51,7 @@ export function linkControl(links: Links, history: Pick<HistoryRecorder, 'deed'>
       const taken = applied.get(id);
       if (taken !== undefined) {
         // Before it is done: what was held goes on within the same millisecond, and is not to seem to come from before.
-        history.deed({ f: 'links.remove', value: { rule: id, links: plain(taken.links) }, phase: 'invoked' });
+        history.faultEvent({ f: 'links.remove', value: { rule: id, links: plain(taken.links) }, phase: 'invoked' });
       }
       await links.remove(id);
       applied.delete(id);

@@ -182,15 +182,15 @@ const changesOf = (rule: fc.Arbitrary<ProxyRule>) =>
 type Change = ReturnType<typeof changesOf> extends fc.Arbitrary<readonly (infer One)[]> ? One : never;
 
 /** What rules of each kind have done. */
-type Deeds = Record<string, number>;
+type Actions = Record<string, number>;
 
 /** Puts rules in place, changes and removes them while at least three connections talk, and more are made. */
-async function disturb(changes: readonly Change[], deeds: Deeds): Promise<void> {
+async function disturb(changes: readonly Change[], actions: Actions): Promise<void> {
   const inForce = new Map<string, ProxyRule>();
   const taken = (id: string): void => {
     const kind = inForce.get(id)?.kind;
     for (const { effects } of rules.counters(id)) {
-      deeds[kind!] = (deeds[kind!] ?? 0) + effects;
+      actions[kind!] = (actions[kind!] ?? 0) + effects;
     }
   };
   dial();
@@ -247,10 +247,10 @@ async function finishWhole(all: readonly Talk[]): Promise<void> {
 }
 
 test('whatever rules that hold come, change and go under load, every byte arrives in order, both ways, and nothing hangs', async () => {
-  const deeds: Deeds = {};
+  const actions: Actions = {};
   await fc.assert(
     fc.asyncProperty(changesOf(holding), async (changes) => {
-      await disturb(changes, deeds);
+      await disturb(changes, actions);
       await finishWhole(talks);
       await hangUp();
     }),
@@ -258,15 +258,15 @@ test('whatever rules that hold come, change and go under load, every byte arrive
   );
   // Each of them did something: without that, nothing is shown.
   const kinds = ['bandwidth', 'cut', 'delay', 'packet-loss', 'slice', 'stall', 'time-out'];
-  expect(Object.keys(deeds).filter((kind) => deeds[kind]! > 0)).toEqual(expect.arrayContaining(kinds));
+  expect(Object.keys(actions).filter((kind) => actions[kind]! > 0)).toEqual(expect.arrayContaining(kinds));
 }, 120_000);
 
 test('rules that break connections among them lose no byte in the middle, and what comes after them is whole', async () => {
-  const deeds: Deeds = {};
+  const actions: Actions = {};
   let broken = 0;
   await fc.assert(
     fc.asyncProperty(changesOf(fc.oneof(holding, breaking)), async (changes) => {
-      await disturb(changes, deeds);
+      await disturb(changes, actions);
       const later = [dial(), dial()];
       for (const { dialler, listener } of talks.slice(0, -2)) {
         dialler.finish();
@@ -288,5 +288,5 @@ test('rules that break connections among them lose no byte in the middle, and wh
     { numRuns: 15, endOnFailure: true, interruptAfterTimeLimit: 60_000 },
   );
   expect(broken).toBeGreaterThan(10);
-  expect(Object.keys(deeds).filter((kind) => deeds[kind]! > 0)).toEqual(expect.arrayContaining(['limit', 'reset']));
+  expect(Object.keys(actions).filter((kind) => actions[kind]! > 0)).toEqual(expect.arrayContaining(['limit', 'reset']));
 }, 120_000);

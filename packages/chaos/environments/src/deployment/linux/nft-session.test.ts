@@ -20,8 +20,8 @@ function fakeNft(): ChildProcess & { readonly heard: readonly string[] } {
       } else if (line.includes('bad')) {
         stderr.write('Error: syntax error, unexpected bad\n');
       } else {
-        for (const [, deed, mark = ''] of line.matchAll(/(add|delete) counter ip marks (\w+)/g)) {
-          deed === 'add' ? marks.add(mark) : marks.delete(mark);
+        for (const [, action, mark = ''] of line.matchAll(/(add|delete) counter ip marks (\w+)/g)) {
+          action === 'add' ? marks.add(mark) : marks.delete(mark);
         }
       }
     }

@@ -71,10 +71,10 @@ export class Proxies {
   async populate(body: unknown): Promise<Populated> {
     const proxies: ControlledProxy[] = [];
     let place = 0;
-    const naming = async <Result>(deed: () => Result | Promise<Result>): Promise<Result> => {
+    const naming = async <Result>(action: () => Result | Promise<Result>): Promise<Result> => {
       place += 1;
       try {
-        return await deed();
+        return await action();
       } catch (error) {
         const { status, message } = asApiError(error);
         throw new ApiError(status, `${message} at proxy ${place}`);
@@ -132,8 +132,8 @@ export class Proxies {
     return proxy;
   }
 
-  #inTurn<Result>(name: string, deed: () => Promise<Result>): Promise<Result> {
-    const done = (this.#turns.get(name) ?? Promise.resolve()).then(deed);
+  #inTurn<Result>(name: string, action: () => Promise<Result>): Promise<Result> {
+    const done = (this.#turns.get(name) ?? Promise.resolve()).then(action);
     const over = done.then(
       () => undefined,
       () => undefined,

@@ -17,17 +17,17 @@ interface Call {
   readonly body: unknown;
 }
 
-type Deed = (call: Call) => Answer | Promise<Answer>;
+type Action = (call: Call) => Answer | Promise<Answer>;
 /** By path, where `*` stands for a name, and then by method. */
-export type Routes = Readonly<Record<string, Readonly<Record<string, Deed>>>>;
+export type Routes = Readonly<Record<string, Readonly<Record<string, Action>>>>;
 
 const ok = (body: unknown): Answer => ({ status: 200, body });
 const done: Answer = { status: 204 };
 
 /** Toxiproxy's HTTP API: https://github.com/Shopify/toxiproxy#http-api */
 export function routesOf(proxies: Proxies): Routes {
-  const changeProxy: Deed = async ({ proxy, body }) => ok((await proxies.change(proxy, body)).toJson());
-  const changeToxic: Deed = ({ proxy, toxic, body }) => {
+  const changeProxy: Action = async ({ proxy, body }) => ok((await proxies.change(proxy, body)).toJson());
+  const changeToxic: Action = ({ proxy, toxic, body }) => {
     const changed = updated(toxicOf(proxy, toxic), body);
     proxies.get(proxy).setToxic(changed);
     return ok(changed);
@@ -103,11 +103,11 @@ export function dispatch(routes: Routes, method: string, pathname: string, body:
   if (!Object.hasOwn(routes, path)) {
     throw new ApiError(404, `there is no ${pathname}`);
   }
-  const deed = routes[path]![method];
-  if (deed === undefined) {
+  const action = routes[path]![method];
+  if (action === undefined) {
     throw new ApiError(405, `${pathname} takes ${Object.keys(routes[path]!).join(', ')}, not ${method}`);
   }
-  return deed({ proxy: decoded(parts[1] ?? ''), toxic: decoded(parts[3] ?? ''), body });
+  return action({ proxy: decoded(parts[1] ?? ''), toxic: decoded(parts[3] ?? ''), body });
 }
 
 function decoded(part: string): string {

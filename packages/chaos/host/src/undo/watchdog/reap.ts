@@ -32,7 +32,7 @@ export interface ReapOrders {
 
 /**
  * Runs the command undos, ends every process of the run, stopped ones too, and restores those that the run only attached to.
- * Goes on whatever fails; reports each deed. The journals call an entry undone only once that is verified.
+ * Goes on whatever fails; reports each action. The journals call an entry undone only once that is verified.
  * Resolves with what it could not undo or not verify, in words.
  */
 export async function reap(orders: ReapOrders, report: (reaped: Reaped) => Promise<void>): Promise<readonly string[]> {

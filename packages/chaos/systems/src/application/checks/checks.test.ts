@@ -15,11 +15,11 @@ function verdictOf(check: Checker, steps: string): string {
     if (step === 'send') process += 1;
     const read = { process, f: 'read', key: check.name === 'drains' ? `k${process}` : 'k', value: null };
     if (step === 'send') history.operation({ ...read, type: 'invoke' });
-    else if (step === 'proved' || step === 'healed') history.deed({ f: 'crash', phase: step, value: null });
+    else if (step === 'proved' || step === 'healed') history.faultEvent({ f: 'crash', phase: step, value: null });
     else if (step === 'starved') history.nodeEvent({ ...event, event: 'settled', value: { starvation: 'busy' } });
     else if (step === 'term') {
       history.nodeEvent({ ...event, event: DRAINING, value: read.key });
-      history.deed({ f: 'processes.terminate', phase: 'invoked', value: null });
+      history.faultEvent({ f: 'processes.terminate', phase: 'invoked', value: null });
     } else history.operation({ ...read, ...completionOf(step) });
   }
   return check.check(history.frozen()).verdict;

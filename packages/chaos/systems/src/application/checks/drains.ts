@@ -1,4 +1,13 @@
-import { type Checker, fail, inconclusive, isDeed, isNodeEvent, linesOf, operations, pass } from '@qflow/checkers';
+import {
+  type Checker,
+  fail,
+  inconclusive,
+  isFaultEvent,
+  isNodeEvent,
+  linesOf,
+  operations,
+  pass,
+} from '@qflow/checkers';
 import { DRAINING } from '../signals.ts';
 
 /**
@@ -12,7 +21,7 @@ export const drains = (): Checker => ({
   advice: 'On SIGTERM stop accepting connections, wait for the open requests, close the pools, and only then exit.',
   check(history) {
     const all = operations(history);
-    const signals = history.events.filter((event) => isDeed(event) && event.f === 'processes.terminate');
+    const signals = history.events.filter((event) => isFaultEvent(event) && event.f === 'processes.terminate');
     const underWay = history.events.filter(isNodeEvent).flatMap(({ event, value, time }) => {
       const request = event === DRAINING ? all.find(({ key }) => key === value) : undefined;
       const signal = signals.find((one) => one.time >= time);

@@ -31,7 +31,7 @@ async function verdictWith(faulty: (request: Request) => Reply | undefined, { fo
     for (const operation of [writeOf(key), readOf('k0x')]) await run.apply(cluster.nodes[0]!, operation);
   };
   for (let item = 0; item < 10; item++) await send(`k${item}x`);
-  (run.history as unknown as HistoryRecorder).deed({ f: 'crash', phase: 'proved', value: null });
+  (run.history as unknown as HistoryRecorder).faultEvent({ f: 'crash', phase: 'proved', value: null });
   if (forgets === 'notes') notes.length = 0;
   if (forgets === 'sessions') token += 1;
   for (phase of ['fault', 'after']) await send(phase);

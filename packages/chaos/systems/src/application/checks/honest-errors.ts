@@ -1,4 +1,13 @@
-import { type Checker, FINAL_READS, fail, isDeed, linesOf, type Operation, operations, pass } from '@qflow/checkers';
+import {
+  type Checker,
+  FINAL_READS,
+  fail,
+  isFaultEvent,
+  linesOf,
+  type Operation,
+  operations,
+  pass,
+} from '@qflow/checkers';
 import { isServed } from '@qflow/core';
 import type { Requests } from '../../http/requests.ts';
 import { isWrite, readsOf } from '../application.ts';
@@ -30,7 +39,7 @@ export const honestErrors = ({ promises }: Pick<Requests, 'promises'>): Checker 
     evidence.flatMap(({ wrongAnswer }) => cures[wrongAnswer as keyof typeof cures] ?? []).join(' ') || undefined,
   check(history) {
     const all = operations(history).filter((one) => one.f === 'read' || isWrite(one));
-    const faultAt = history.events.find(isDeed)?.index ?? Number.POSITIVE_INFINITY;
+    const faultAt = history.events.find(isFaultEvent)?.index ?? Number.POSITIVE_INFINITY;
     const metFault = (one: Operation): boolean => endOf(one) > faultAt && one.phase !== FINAL_READS;
     const kinds = [absences(all, promises?.consistency === 'eventual'), denials(all), lacks(all, metFault)]
       .map((kind) => ({ ...kind, wrong: kind.wrong.filter(metFault) }))

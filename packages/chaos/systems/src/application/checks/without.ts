@@ -3,7 +3,7 @@ import {
   fail,
   type History,
   inconclusive,
-  isDeed,
+  isFaultEvent,
   linesOf,
   type Operation,
   operations,
@@ -70,7 +70,7 @@ function servedIn(all: readonly Operation[]): (operation: Operation) => boolean 
 }
 
 function faultWindows({ events }: History): readonly (readonly [fromNs: number, toNs: number])[] {
-  const changes = events.filter(isDeed).filter(({ phase }) => phase !== 'invoked');
+  const changes = events.filter(isFaultEvent).filter(({ phase }) => phase !== 'invoked');
   return changes.flatMap(({ f, phase, time }, place) => {
     const next = changes.slice(place + 1).find((change) => change.f === f);
     return phase === 'proved' && next?.phase === 'healed' ? [[time, next.time] as const] : [];

@@ -1,4 +1,4 @@
-import { type Checker, fail, inconclusive, isDeed, isOperation, pass } from '@qflow/checkers';
+import { type Checker, fail, inconclusive, isFaultEvent, isOperation, pass } from '@qflow/checkers';
 import { diskEvents, type PowerLoss } from '@qflow/core';
 
 /** No set holds an element that no client has tried to add. */
@@ -29,7 +29,7 @@ export function syncsItsData(): Checker {
     name: 'syncs-its-data',
     meaning: 'The program syncs files below {data} under load, so the power failures have tested its storage.',
     check({ events }) {
-      const losses = events.filter(isDeed).filter(({ f }) => f === diskEvents.powerOff);
+      const losses = events.filter(isFaultEvent).filter(({ f }) => f === diskEvents.powerOff);
       const syncs = losses.reduce((sum, { value }) => sum + (value as PowerLoss).syncs, 0);
       return syncs > 0 || losses.length === 0
         ? pass([{ syncs }])

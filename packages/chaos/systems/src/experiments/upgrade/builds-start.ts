@@ -1,4 +1,4 @@
-import { type Checker, fail, inconclusive, isDeed, pass } from '@qflow/checkers';
+import { type Checker, fail, inconclusive, isFaultEvent, pass } from '@qflow/checkers';
 
 /** Every node started with every build that it was given, over the data of the other. */
 export function buildsStart(): Checker {
@@ -8,7 +8,7 @@ export function buildsStart(): Checker {
     category: 'liveness',
     check({ events }) {
       const changes = events
-        .filter(isDeed)
+        .filter(isFaultEvent)
         .filter(({ f, phase }) => (f === 'upgrade' || f === 'downgrade') && phase === 'proved');
       for (const change of changes) {
         const failed = failureIn(change.value);

@@ -1,9 +1,9 @@
 import {
   type Checker,
-  type DeedEvent,
+  type FaultEvent,
   fail,
   inconclusive,
-  isDeed,
+  isFaultEvent,
   nodesOf,
   type Operation,
   operations,
@@ -13,7 +13,7 @@ import { type Delivery, deliveryLogsOf, nodeOf, unreadNodes } from './deliveries
 
 /**
  * A node's clock never goes back, also not over a restart. One whose disk was emptied begins anew. Reads operations
- * `publish` and `deliveries`, and the deed `disks.wipe`.
+ * `publish` and `deliveries`, and the fault event `disks.wipe`.
  */
 export function clocksMatchCauses(): Checker {
   return {
@@ -43,10 +43,13 @@ export function clocksMatchCauses(): Checker {
       if (unread.length > 0) {
         return inconclusive(`nobody could read in the end what ${unread.join(', ')} delivered`);
       }
-      const returned = history.events.filter(isDeed).filter(({ phase }) => phase === 'healed');
-      const isTried = (deed: DeedEvent): boolean =>
+      const returned = history.events.filter(isFaultEvent).filter(({ phase }) => phase === 'healed');
+      const isTried = (faultEvent: FaultEvent): boolean =>
         [...publishes.values()].some(
-          (one) => one.outcome === 'ok' && one.invocation.index > deed.index && nodesOf(deed).includes(nodeOf(one)),
+          (one) =>
+            one.outcome === 'ok' &&
+            one.invocation.index > faultEvent.index &&
+            nodesOf(faultEvent).includes(nodeOf(one)),
         );
       if (returned.length > 0 && !returned.some(isTried)) {
         return inconclusive('no node published anything after it had come back');

@@ -4,7 +4,7 @@ import {
   fail,
   type History,
   inconclusive,
-  isDeed,
+  isFaultEvent,
   isNodeEvent,
   type Operation,
   operations,
@@ -39,12 +39,14 @@ export function deliveredInTime({ withinMs, share }: DeliveredInTimeOptions): Ch
     check(history) {
       const all = operations(history);
       const published = all.filter(({ f, outcome, phase }) => f === 'publish' && outcome === 'ok' && phase === 'harm');
-      const deeds = history.events.filter(isDeed).flatMap(({ phase, time, value }) => {
+      const faultEvents = history.events.filter(isFaultEvent).flatMap(({ phase, time, value }) => {
         const { node } = (value ?? {}) as { readonly node?: unknown };
         return phase === 'invoked' && typeof node === 'string' ? [{ node, time }] : [];
       });
       const wasLeftAlone = (node: string, fromNs: number, toNs: number): boolean =>
-        !deeds.some((deed) => deed.node === node && deed.time >= fromNs && deed.time <= toNs);
+        !faultEvents.some(
+          (faultEvent) => faultEvent.node === node && faultEvent.time >= fromNs && faultEvent.time <= toNs,
+        );
 
       let pairs = 0;
       const late: Evidence[] = [];

@@ -1,5 +1,5 @@
 import { causalOrder, deliveredToAll, FINAL_READS } from '@qflow/checkers';
-import { type At, deed, end, historyAt, invoke, phase } from '@qflow/testkit';
+import { type At, end, faultEvent, historyAt, invoke, phase } from '@qflow/testkit';
 import { describe, expect, test } from 'vitest';
 import { clocksMatchCauses } from './clocks-match-causes.ts';
 import { asRead } from './deliveries.ts';
@@ -112,7 +112,7 @@ describe('deliveries, as clients read them', () => {
 });
 
 describe('a node whose disk was emptied', () => {
-  const emptied = (atMs: number): At => [atMs, deed('disks.wipe', 'invoked', { node: 'n2' })];
+  const emptied = (atMs: number): At => [atMs, faultEvent('disks.wipe', 'invoked', { node: 'n2' })];
   /** It begins anew under a new name, here with an event of its own, and gets the others' after it. */
   const later = 'later n2-again 0 0';
   const again = (events: readonly string[]): At[] =>
@@ -192,7 +192,7 @@ describe('clocks-match-causes', () => {
   test('proves nothing where no node published after it had come back', () => {
     const healedAfter = (atMs: number) => {
       const deliveries = [...read(8, 'n1', [question, aside, answer]), ...read(10, 'n2', [question, answer, aside])];
-      const healed: At = [atMs, deed('crash', 'healed', { nodes: ['n1'] })];
+      const healed: At = [atMs, faultEvent('crash', 'healed', { nodes: ['n1'] })];
       const events = [...said, healed, [6, phase(FINAL_READS)] as At, ...deliveries];
       return clocksMatchCauses().check(historyAt(...events.sort(([one], [other]) => one - other))).verdict;
     };

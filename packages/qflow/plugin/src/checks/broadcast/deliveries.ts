@@ -4,7 +4,7 @@ import {
   type History,
   type HistoryEvent,
   inconclusive,
-  isDeed,
+  isFaultEvent,
   isNodeEvent,
   type Json,
   type NodeEvent,
@@ -45,7 +45,9 @@ export interface DeliveryLog {
 
 export function deliveryLogsOf({ events }: History, all: readonly Operation[]): readonly DeliveryLog[] {
   const reads = readsOf(all);
-  const telling = events.filter((event) => isDeed(event) || (isNodeEvent(event) && event.event === 'events-missed'));
+  const telling = events.filter(
+    (event) => isFaultEvent(event) || (isNodeEvent(event) && event.event === 'events-missed'),
+  );
   return [...new Set(reads.map(nodeOf))].flatMap((node) => {
     const emptied = telling.flatMap((event) => (isEmptied(event, node) ? [event.index] : []));
     return [Number.NEGATIVE_INFINITY, ...emptied].map((from, place): DeliveryLog => {

@@ -1,5 +1,5 @@
 import type { Json } from '@qflow/checkers';
-import { type At, deed, end, historyAt, invoke, phase, said } from '@qflow/testkit';
+import { type At, end, faultEvent, historyAt, invoke, phase, said } from '@qflow/testkit';
 import { expect, test } from 'vitest';
 import { carriesLittle } from './carries-little.ts';
 import { deliveredInTime } from './delivered-in-time.ts';
@@ -65,7 +65,7 @@ test('counts no time in which a node was not heard of', () => {
 });
 
 test.each(['n1', 'n2'])('leaves out what was on its way while %s was killed', (node) => {
-  const killed: At = [3_100, deed('processes.kill', 'invoked', { node })];
+  const killed: At = [3_100, faultEvent('processes.kill', 'invoked', { node })];
 
   expect(inTime.check(told({ takesMs: () => 3_000, more: [killed] }))).toMatchObject({
     verdict: 'inconclusive',

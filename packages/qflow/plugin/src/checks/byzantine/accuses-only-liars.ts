@@ -3,7 +3,7 @@ import {
   type Evidence,
   fail,
   inconclusive,
-  isDeed,
+  isFaultEvent,
   isNodeEvent,
   type NodeEvent,
   pass,
@@ -30,7 +30,7 @@ export function accusedBy(event: NodeEvent): string | null {
   return name === undefined ? null : `n${Number(field(event, name)) + 1}`;
 }
 
-/** Reads deeds `byzantine.lie` `{node}`, and node events `bad-message`, `evidence`, `bad-chunk`, `bad-block` and `seat-quarantined`. */
+/** Reads fault events `byzantine.lie` `{node}`, and node events `bad-message`, `evidence`, `bad-chunk`, `bad-block` and `seat-quarantined`. */
 export function accusesOnlyLiars({ isQuiet = false }: AccusesOnlyLiarsOptions = {}): Checker {
   return {
     name: 'no-false-accusation',
@@ -41,10 +41,10 @@ export function accusesOnlyLiars({ isQuiet = false }: AccusesOnlyLiarsOptions = 
 
     check({ events }) {
       const liars = new Map<unknown, number>();
-      for (const deed of events.filter(isDeed)) {
-        const { node } = (deed.value ?? {}) as { readonly node?: unknown };
+      for (const faultEvent of events.filter(isFaultEvent)) {
+        const { node } = (faultEvent.value ?? {}) as { readonly node?: unknown };
         // Told before it was written down: by how much, nobody can tell.
-        if (deed.f === 'byzantine.lie' && !liars.has(node)) liars.set(node, deed.time - toldBeforeMs * 1e6);
+        if (faultEvent.f === 'byzantine.lie' && !liars.has(node)) liars.set(node, faultEvent.time - toldBeforeMs * 1e6);
       }
       const said = events.filter(isNodeEvent);
       // Whoever gave out false results has them still when it is honest again, and finds those of others wrong.
@@ -74,5 +74,5 @@ const isAboutExecution = (event: NodeEvent): boolean => field(event, 'execution'
 /** What a node is about, where it speaks of an execution of a flow. */
 const executionAt = (event: NodeEvent): string => `${event.node} ${field(event, 'execution')}`;
 
-/** How long before its deed is written down a node may have begun to lie. */
+/** How long before its fault event is written down a node may have begun to lie. */
 const toldBeforeMs = 1_000;

@@ -4,7 +4,7 @@ import {
   fail,
   type History,
   inconclusive,
-  isDeed,
+  isFaultEvent,
   isNodeEvent,
   pass,
 } from '@qflow/checkers';
@@ -17,7 +17,7 @@ export interface CertifiesWithoutStallersOptions {
 
 /**
  * It fails where they signed the same and not one had a certificate before the silence was over. One certificate
- * passes, however late it came, so that a busy machine decides nothing. Reads deeds `byzantine.lie` `{node, lies}` and
+ * passes, however late it came, so that a busy machine decides nothing. Reads fault events `byzantine.lie` `{node, lies}` and
  * `byzantine.relent` `{node}`, and node events `vote` and `certificate` `{kind, view, digest}`.
  */
 export function certifiesWithoutStallers({ quorum }: CertifiesWithoutStallersOptions): Checker {
@@ -66,14 +66,16 @@ const relentsBeforeNs = 500e6;
 function silencesOf({
   events,
 }: History): readonly { readonly node: unknown; readonly fromNs: number; readonly toNs: number }[] {
-  const deeds = events.filter(isDeed).map(({ f, time, value }) => ({
+  const faultEvents = events.filter(isFaultEvent).map(({ f, time, value }) => ({
     f,
     time,
     ...((value ?? {}) as { readonly node?: unknown; readonly lies?: { readonly withhold?: unknown } }),
   }));
-  return deeds.flatMap(({ f, node, lies, time }) => {
+  return faultEvents.flatMap(({ f, node, lies, time }) => {
     if (f !== 'byzantine.lie' || lies?.withhold !== 1) return [];
-    const end = deeds.find((deed) => deed.f === 'byzantine.relent' && deed.node === node && deed.time > time);
+    const end = faultEvents.find(
+      (faultEvent) => faultEvent.f === 'byzantine.relent' && faultEvent.node === node && faultEvent.time > time,
+    );
     return end === undefined ? [] : [{ node, fromNs: time, toNs: end.time - relentsBeforeNs }];
   });
 }

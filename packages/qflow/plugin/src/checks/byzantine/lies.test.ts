@@ -1,5 +1,5 @@
 import type { Json } from '@qflow/checkers';
-import { type At, deed, historyAt, said } from '@qflow/testkit';
+import { type At, faultEvent, historyAt, said } from '@qflow/testkit';
 import { expect, test } from 'vitest';
 import { accusesOnlyLiars } from './accuses-only-liars.ts';
 import { certifiedByQuorum } from './certified-by-quorum.ts';
@@ -16,7 +16,7 @@ const lied = (message: string, more: Readonly<Record<string, Json>> = {}): At[1]
 const refused = (message: string, node = 'n1', from = 1) => said(node, 'bad-message', { from, reason: 'r', message });
 /** The receiver is heard of to the end. */
 const end: At = [9_000, said('n1', 'vote')];
-const told: At = [1_000, deed('byzantine.lie', 'invoked', { node: 'n2' })];
+const told: At = [1_000, faultEvent('byzantine.lie', 'invoked', { node: 'n2' })];
 
 test('passes when every altered message is refused by its receiver, who names the sender', () => {
   const history = historyAt([1_000, lied('a')], [1_010, refused('a')], [1_100, lied('b')], [1_150, refused('b')], end);
@@ -128,7 +128,7 @@ test.each([
   ['another node than the liar', historyAt(told, [1_100, refused('a', 'n1', 2)])],
   [
     'a node that lies only later',
-    historyAt([500, refused('a')], [2_000, deed('byzantine.lie', 'invoked', { node: 'n2' })]),
+    historyAt([500, refused('a')], [2_000, faultEvent('byzantine.lie', 'invoked', { node: 'n2' })]),
   ],
   ['an honest peer that gave pieces of a snapshot', historyAt(told, [1_100, said('n1', 'bad-chunk', { peer: 3 })])],
 ])('fails when an honest node accuses %s', (_, history) => {
@@ -207,8 +207,8 @@ test('says nothing about signatures when there was none', () => {
   expect(certifiedByQuorum({ quorum: 3 }).check(historyAt(voted(10, 'n1')))).toMatchObject({ verdict: 'inconclusive' });
 });
 
-const silent: At = [1_000, deed('byzantine.lie', 'invoked', { node: 'n4', lies: { withhold: 1 } })];
-const relented: At = [4_000, deed('byzantine.relent', 'invoked', { node: 'n4' })];
+const silent: At = [1_000, faultEvent('byzantine.lie', 'invoked', { node: 'n4', lies: { withhold: 1 } })];
+const relented: At = [4_000, faultEvent('byzantine.relent', 'invoked', { node: 'n4' })];
 const agreed = [voted(1_500, 'n1'), voted(1_501, 'n2'), voted(1_502, 'n3')];
 const certifiedAt = (atMs: number): At => [atMs, said('n1', 'certificate', statement)];
 

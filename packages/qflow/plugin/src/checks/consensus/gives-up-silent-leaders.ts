@@ -1,4 +1,13 @@
-import { type Checker, type Evidence, fail, type History, inconclusive, isDeed, nodesOf, pass } from '@qflow/checkers';
+import {
+  type Checker,
+  type Evidence,
+  fail,
+  type History,
+  inconclusive,
+  isFaultEvent,
+  nodesOf,
+  pass,
+} from '@qflow/checkers';
 import { readsOfStays, staysOf } from './views.ts';
 
 export interface GivesUpSilentLeadersOptions {
@@ -14,7 +23,7 @@ const MUCH_LONGER = 1.5;
 /**
  * It fails when others waited for one for much longer than their patience, and in the whole run not one of them ever
  * gave one up for its time being over. A single one that did passes, however late it was, so that a busy machine
- * decides nothing. Needs work at all times. Reads the deeds of the fault, and what `staysOf` does.
+ * decides nothing. Needs work at all times. Reads the fault events of the fault, and what `staysOf` does.
  */
 export function givesUpSilentLeaders({ fault, viewTimeoutMs }: GivesUpSilentLeadersOptions): Checker {
   return {
@@ -69,14 +78,14 @@ interface Silence {
   readonly toNs: number;
 }
 
-/** From the last deed before the proof of each harm, which did it, to its healing. */
+/** From the last fault event before the proof of each harm, which did it, to its healing. */
 function silencesOf({ events }: History, fault: string): readonly Silence[] {
-  const deeds = events.filter(isDeed);
+  const faultEvents = events.filter(isFaultEvent);
   const lastNs = events.at(-1)?.time ?? 0;
-  return deeds.flatMap((proof, place) => {
+  return faultEvents.flatMap((proof, place) => {
     if (proof.f !== fault || proof.phase !== 'proved') return [];
-    const done = deeds.slice(0, place).findLast(({ phase }) => phase === 'invoked');
-    const healed = deeds.slice(place).find(({ f, phase }) => f === fault && phase === 'healed');
+    const done = faultEvents.slice(0, place).findLast(({ phase }) => phase === 'invoked');
+    const healed = faultEvents.slice(place).find(({ f, phase }) => f === fault && phase === 'healed');
     return { victims: nodesOf(proof), fromNs: (done ?? proof).time, toNs: healed?.time ?? lastNs };
   });
 }

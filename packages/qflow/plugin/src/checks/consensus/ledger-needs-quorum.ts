@@ -6,7 +6,7 @@ const ledger: ReadonlySet<string> = new Set(['read', 'write', 'cas']);
 
 /**
  * What is asked of it is refused, goes to another node, or stays open. Reads the operations of registers, and the
- * deeds that prove and heal a partition, which name the nodes that are cut off.
+ * fault events that prove and heal a partition, which name the nodes that are cut off.
  */
 export function ledgerNeedsQuorum(): Checker {
   return {
@@ -28,7 +28,7 @@ export function ledgerNeedsQuorum(): Checker {
         served += 1;
         if (!within.harmed.has(completion.node ?? '')) continue;
         return fail(`${completion.node} answered "${f}" while it was cut off from every quorum`, [
-          { ...within.deed },
+          { ...within.faultEvent },
           { ...invocation },
           { ...completion },
         ]);

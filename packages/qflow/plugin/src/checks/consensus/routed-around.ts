@@ -3,7 +3,7 @@ import {
   type Evidence,
   fail,
   inconclusive,
-  isDeed,
+  isFaultEvent,
   isNodeEvent,
   nodesOf,
   pass,
@@ -21,7 +21,7 @@ export interface RoutedAroundOptions {
 }
 
 /**
- * The victim is alive. Reads the deeds `proved` and `healed` of that fault, and node events `leader-skipped` with
+ * The victim is alive. Reads the fault events `proved` and `healed` of that fault, and node events `leader-skipped` with
  * `{leader}` (an index).
  */
 export function routedAround({ fault, atLeast = Number.POSITIVE_INFINITY }: RoutedAroundOptions): Checker {
@@ -35,21 +35,21 @@ export function routedAround({ fault, atLeast = Number.POSITIVE_INFINITY }: Rout
 
     check({ events }) {
       const skips = events.filter(isNodeEvent).filter(({ event }) => event === 'leader-skipped');
-      const deeds = events.filter(isDeed).filter(({ f }) => f === fault);
-      const healed = deeds.filter(({ phase }) => phase === 'healed');
-      const invoked = deeds.filter(({ phase }) => phase === 'proved');
+      const faultEvents = events.filter(isFaultEvent).filter(({ f }) => f === fault);
+      const healed = faultEvents.filter(({ phase }) => phase === 'healed');
+      const invoked = faultEvents.filter(({ phase }) => phase === 'proved');
       const measured: Evidence[] = [];
       const missed: Verdict[] = [];
 
-      for (const deed of invoked) {
-        for (const victim of nodesOf(deed)) {
-          const fromNs = startOf(deed);
-          const toNs = healed.find((end) => end.time > deed.time && nodesOf(end).includes(victim))?.time;
+      for (const faultEvent of invoked) {
+        for (const victim of nodesOf(faultEvent)) {
+          const fromNs = startOf(faultEvent);
+          const toNs = healed.find((end) => end.time > faultEvent.time && nodesOf(end).includes(victim))?.time;
           const skip = skips.find(({ node, value, time }) => {
             return node !== victim && nameOf(value) === victim && time >= fromNs && time <= (toNs ?? time);
           });
           if (skip === undefined) {
-            missed.push(fail(`nobody passed over ${victim} while it was under "${fault}"`, [{ ...deed }]));
+            missed.push(fail(`nobody passed over ${victim} while it was under "${fault}"`, [{ ...faultEvent }]));
           } else {
             measured.push({ victim, by: skip.node, afterMs: (skip.time - fromNs) / 1e6 });
           }
@@ -59,10 +59,10 @@ export function routedAround({ fault, atLeast = Number.POSITIVE_INFINITY }: Rout
       if (first !== undefined && measured.length < atLeast) return first;
       return invoked.length > 0 ? pass(measured) : inconclusive(`"${fault}" was never verified`);
 
-      /** When the harm was done: the control's own deed, which stands before the proof. */
-      function startOf(proof: (typeof deeds)[number]): number {
+      /** When the harm was done: the control's own fault event, which stands before the proof. */
+      function startOf(proof: (typeof faultEvents)[number]): number {
         const victims = nodesOf(proof);
-        const done = events.filter(isDeed).filter(({ f, phase, value, time }) => {
+        const done = events.filter(isFaultEvent).filter(({ f, phase, value, time }) => {
           const node = typeof value === 'object' && value !== null && 'node' in value ? value.node : undefined;
           return (
             (f === `processes.${fault}` || f === `byzantine.${fault}`) &&

@@ -1,5 +1,5 @@
 import { degradesAtMost } from '@qflow/suites';
-import { type At, deed, end, historyAt, invoke, phase, said } from '@qflow/testkit';
+import { type At, end, faultEvent, historyAt, invoke, phase, said } from '@qflow/testkit';
 import { describe, expect, test } from 'vitest';
 import { routedAround } from './routed-around.ts';
 
@@ -35,8 +35,8 @@ describe('degrades-at-most', () => {
   test('leaves out what was sent to the victim itself', () => {
     const harm: readonly At[] = [
       [1_000, phase('harm')],
-      [1_000, deed('processes.slow', 'invoked', { node: 'n2' })],
-      [1_001, deed('slow', 'proved', { nodes: ['n2'] })],
+      [1_000, faultEvent('processes.slow', 'invoked', { node: 'n2' })],
+      [1_001, faultEvent('slow', 'proved', { nodes: ['n2'] })],
     ];
     const history = sorted(...before, ...harm, ...operations(100, 1_002, 20), ...operations(50, 1_200, 900, 'n2'));
 
@@ -51,10 +51,10 @@ describe('degrades-at-most', () => {
 describe('routed-around', () => {
   const check = routedAround({ fault: 'slow' });
   const slowed: readonly At[] = [
-    [10, deed('processes.slow', 'invoked', { node: 'n2' })],
-    [30, deed('slow', 'proved', { nodes: ['n2'] })],
+    [10, faultEvent('processes.slow', 'invoked', { node: 'n2' })],
+    [30, faultEvent('slow', 'proved', { nodes: ['n2'] })],
   ];
-  const healed: At = [90, deed('slow', 'healed', { nodes: ['n2'] })];
+  const healed: At = [90, faultEvent('slow', 'healed', { nodes: ['n2'] })];
 
   test('passes when another one skips the slow one, before its harm was proved or after', () => {
     const history = sorted(...slowed, [20, said('n1', 'leader-skipped', { leader: 1 })], healed);
@@ -72,7 +72,7 @@ describe('routed-around', () => {
   });
 
   test('passes when as many as wanted are passed over, be it not all', () => {
-    const next: readonly At[] = [[100, deed('slow', 'proved', { nodes: ['n3'] })]];
+    const next: readonly At[] = [[100, faultEvent('slow', 'proved', { nodes: ['n3'] })]];
     const history = sorted(...slowed, [20, said('n1', 'leader-skipped', { leader: 1 })], healed, ...next);
 
     expect(routedAround({ fault: 'slow', atLeast: 1 }).check(history).verdict).toBe('pass');

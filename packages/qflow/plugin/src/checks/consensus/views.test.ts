@@ -1,4 +1,4 @@
-import { type At, deed, historyAt, said } from '@qflow/testkit';
+import { type At, faultEvent, historyAt, said } from '@qflow/testkit';
 import { describe, expect, test } from 'vitest';
 import { givesUpSilentLeaders } from './gives-up-silent-leaders.ts';
 import { patienceGrows } from './patience-grows.ts';
@@ -177,9 +177,9 @@ describe('patience-grows', () => {
 describe('gives-up-silent-leaders', () => {
   const check = givesUpSilentLeaders({ fault: 'slow', viewTimeoutMs: 400 });
   const slowed: readonly At[] = [
-    [100, deed('processes.slow', 'invoked', { node: 'n2' })],
-    [1_100, deed('slow', 'proved', { nodes: ['n2'] })],
-    [3_000, deed('slow', 'healed', { nodes: ['n2'] })],
+    [100, faultEvent('processes.slow', 'invoked', { node: 'n2' })],
+    [1_100, faultEvent('slow', 'proved', { nodes: ['n2'] })],
+    [3_000, faultEvent('slow', 'healed', { nodes: ['n2'] })],
   ];
 
   test('passes when one is given up for its time being over, however late', () => {

@@ -1,6 +1,6 @@
-import { type Checker, type DeedEvent, fail, inconclusive, isDeed, isNodeEvent, pass } from '@qflow/checkers';
+import { type Checker, type FaultEvent, fail, inconclusive, isFaultEvent, isNodeEvent, pass } from '@qflow/checkers';
 
-/** It is a validator once more, not only a process. Reads deeds `healed` with `{nodes}`, and node events `vote`. */
+/** It is a validator once more, not only a process. Reads fault events `healed` with `{nodes}`, and node events `vote`. */
 export function votesAgain(): Checker {
   return {
     name: 'votes-again',
@@ -9,14 +9,14 @@ export function votesAgain(): Checker {
     reads: ['vote'],
 
     check({ events }) {
-      const healed = events.filter(isDeed).filter(({ phase }) => phase === 'healed');
+      const healed = events.filter(isFaultEvent).filter(({ phase }) => phase === 'healed');
       if (healed.length === 0) return inconclusive('nothing was healed');
 
       const votes = events.filter(isNodeEvent).filter(({ event }) => event === 'vote');
-      for (const deed of healed) {
-        for (const node of nodesOf(deed)) {
-          if (votes.some((vote) => vote.node === node && vote.time > deed.time)) continue;
-          return fail(`${node} has not voted again since "${deed.f}" was healed`, [{ ...deed }]);
+      for (const faultEvent of healed) {
+        for (const node of nodesOf(faultEvent)) {
+          if (votes.some((vote) => vote.node === node && vote.time > faultEvent.time)) continue;
+          return fail(`${node} has not voted again since "${faultEvent.f}" was healed`, [{ ...faultEvent }]);
         }
       }
       return pass();
@@ -24,7 +24,7 @@ export function votesAgain(): Checker {
   };
 }
 
-function nodesOf({ value }: DeedEvent): readonly unknown[] {
+function nodesOf({ value }: FaultEvent): readonly unknown[] {
   const nodes = typeof value === 'object' && value !== null && 'nodes' in value ? value.nodes : [];
   return Array.isArray(nodes) ? nodes : [];
 }

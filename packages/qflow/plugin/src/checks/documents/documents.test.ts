@@ -1,5 +1,5 @@
 import { FINAL_READS } from '@qflow/checkers';
-import { type At, deed, end, historyAt, invoke, phase } from '@qflow/testkit';
+import { type At, end, faultEvent, historyAt, invoke, phase } from '@qflow/testkit';
 import { describe, expect, test } from 'vitest';
 import { ledgerNeedsQuorum } from '../consensus/ledger-needs-quorum.ts';
 import { documentsMerged } from './documents-merged.ts';
@@ -49,14 +49,14 @@ describe('documents-merged', () => {
   });
 
   test('a disk that is emptied takes along what nobody else had, and no more', () => {
-    const emptied: At = [5, deed('disks.wipe', 'invoked', { node: 'n2' })];
+    const emptied: At = [5, faultEvent('disks.wipe', 'invoked', { node: 'n2' })];
     const inTheEnd = (...before: readonly At[]) =>
       historyAt(...both, ...before, emptied, [8, phase(FINAL_READS)], ...read(10, 1, 'n1', ['a']));
 
     expect(check.check(inTheEnd()).verdict).toBe('pass');
     expect(check.check(inTheEnd(...read(4, 3, 'n1', ['a', 'b']))).verdict).toBe('fail');
     expect(check.check(inTheEnd(...read(4, 3, 'n2', ['a', 'b']))).verdict).toBe('pass');
-    const killed: At = [5, deed('processes.kill', 'invoked', { node: 'n1' })];
+    const killed: At = [5, faultEvent('processes.kill', 'invoked', { node: 'n1' })];
     expect(check.check(inTheEnd(...read(4, 3, 'n1', ['a', 'b']), killed)).verdict).toBe('pass');
     expect(check.check(historyAt(emptied, ...both, [8, phase(FINAL_READS)], ...read(10, 1, 'n1', ['a']))).verdict).toBe(
       'fail',
@@ -102,7 +102,7 @@ describe('documents-merged', () => {
 
 const apart: readonly At[] = [
   [0, phase('harm')],
-  [10, deed('partition', 'proved', { nodes: ['n1'] })],
+  [10, faultEvent('partition', 'proved', { nodes: ['n1'] })],
 ];
 
 describe('serves-documents-apart', () => {
@@ -125,8 +125,8 @@ describe('serves-documents-apart', () => {
   });
 
   test('a node that is killed meanwhile belongs to no part, whose time goes on', () => {
-    const killed: At = [12, deed('crash', 'proved', { nodes: ['n3'] })];
-    const back: At = [40, deed('crash', 'healed', { nodes: ['n3'] })];
+    const killed: At = [12, faultEvent('crash', 'proved', { nodes: ['n3'] })];
+    const back: At = [40, faultEvent('crash', 'healed', { nodes: ['n3'] })];
     const unserved = [...added(22, 3, 'n3', 'c', 'fail'), ...added(24, 3, 'n3', 'd', 'fail')];
     const history = (...n2: readonly At[]) =>
       historyAt(...apart, killed, ...added(20, 1, 'n1', 'a'), ...unserved, ...n2, back, [90, phase('heal')]);
@@ -140,8 +140,8 @@ describe('serves-documents-apart', () => {
 
   test('one partition in which a part was hardly asked leaves the verdict to the others', () => {
     const again: readonly At[] = [
-      [40, deed('partition', 'healed', { nodes: ['n1'] })],
-      [50, deed('partition', 'proved', { nodes: ['n2'] })],
+      [40, faultEvent('partition', 'healed', { nodes: ['n1'] })],
+      [50, faultEvent('partition', 'proved', { nodes: ['n2'] })],
     ];
     const first = [...added(20, 1, 'n1', 'a'), ...added(30, 2, 'n2', 'b')];
     const history = historyAt(...apart, ...first, ...again, ...added(60, 1, 'n1', 'c'), [90, phase('heal')]);
@@ -179,7 +179,7 @@ describe('ledger-needs-quorum', () => {
   });
 
   test('a node that was killed is not cut off, and answers as soon as it is back', () => {
-    const killed: At = [12, deed('crash', 'proved', { nodes: ['n2'] })];
+    const killed: At = [12, faultEvent('crash', 'proved', { nodes: ['n2'] })];
 
     expect(check.check(historyAt(...apart, killed, ...asked('n2'), [90, phase('heal')])).verdict).toBe('pass');
     expect(check.check(historyAt(...apart, killed, ...asked('n1'), [90, phase('heal')])).verdict).toBe('fail');
@@ -207,10 +207,10 @@ describe('replaced-for-good', () => {
     [atMs + 1, end(atMs, 'ok', { f: 'title', key: 'd1', value, node })],
   ];
   const apart: readonly At[] = [
-    [10, deed('partition', 'proved', { nodes: ['n1'] })],
+    [10, faultEvent('partition', 'proved', { nodes: ['n1'] })],
     ...renamed(12, 'n1', 'a'),
     ...renamed(14, 'n2', 'b'),
-    [20, deed('partition', 'healed', { nodes: ['n1'] })],
+    [20, faultEvent('partition', 'healed', { nodes: ['n1'] })],
   ];
   const inTheEnd: At = [100, phase(FINAL_READS)];
 
@@ -232,14 +232,14 @@ describe('replaced-for-good', () => {
   });
 
   test('a node whose disk was emptied may have replaced a title in vain', () => {
-    const emptied: At = [40, deed('disks.wipe', 'invoked', { node: 'n1' })];
+    const emptied: At = [40, faultEvent('disks.wipe', 'invoked', { node: 'n1' })];
     const replaced = [...apart, ...renamed(30, 'n1', 'c'), emptied, inTheEnd];
 
     expect(check.check(historyAt(...replaced, ...shown(101, 'n2', 'a'))).verdict).toBe('pass');
   });
 
   test('a node whose disk was emptied before may not have known the title that it had given', () => {
-    const emptied: At = [28, deed('disks.wipe', 'invoked', { node: 'n1' })];
+    const emptied: At = [28, faultEvent('disks.wipe', 'invoked', { node: 'n1' })];
     const replaced = [...apart, emptied, ...renamed(30, 'n1', 'c'), inTheEnd];
 
     expect(check.check(historyAt(...replaced, ...shown(101, 'n2', 'a'))).verdict).toBe('pass');

@@ -1,7 +1,7 @@
 import { type Checker, fail, inconclusive, linesOf, operations, pass } from '@qflow/checkers';
 import { mayBeGone } from '../emptied-disks.ts';
 
-/** Reads operations `add`, `remove` and `entries`, and the deeds that empty a disk. */
+/** Reads operations `add`, `remove` and `entries`, and the fault events that empty a disk. */
 export function readsOwnWrites(): Checker {
   return {
     name: 'reads-own-writes',

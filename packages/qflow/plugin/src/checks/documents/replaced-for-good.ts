@@ -15,7 +15,7 @@ import { mayBeGone } from '../emptied-disks.ts';
 /**
  * Of titles that nodes gave a document at the same time any may stay. Whoever renames a document at a node replaces
  * every title that was acknowledged there before, whatever its clock says. Reads operations `rename`, each with one
- * new title, and `title`, and the deeds of a `partition`, on both sides of which one document has to have been
+ * new title, and `title`, and the fault events of a `partition`, on both sides of which one document has to have been
  * renamed.
  */
 export function replacedForGood(): Checker {

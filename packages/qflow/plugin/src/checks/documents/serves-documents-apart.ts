@@ -6,7 +6,7 @@ export interface ServesDocumentsApartOptions {
   readonly atLeast: number;
 }
 
-/** Reads operations `add`, and the deeds that prove and heal a partition, which name the nodes that are cut off. */
+/** Reads operations `add`, and the fault events that prove and heal a partition, which name the nodes that are cut off. */
 export function servesDocumentsApart({ atLeast }: ServesDocumentsApartOptions): Checker {
   return {
     name: 'serves-documents-apart',
@@ -17,7 +17,7 @@ export function servesDocumentsApart({ atLeast }: ServesDocumentsApartOptions): 
       const adds = operations(history).filter(({ f }) => f === 'add');
       const measured: { cutOff: number; others: number }[] = [];
       let unjudged: string | null = null;
-      for (const { harmed, alsoHarmed, fromIndex, toIndex, deed } of partitionsOf(history)) {
+      for (const { harmed, alsoHarmed, fromIndex, toIndex, faultEvent } of partitionsOf(history)) {
         const within = adds.filter(({ invocation }) => {
           return invocation.index > fromIndex && invocation.index < toIndex && !alsoHarmed.has(invocation.node ?? '');
         });
@@ -38,7 +38,7 @@ export function servesDocumentsApart({ atLeast }: ServesDocumentsApartOptions): 
         }
         return fail(
           `cut off, ${[...harmed].sort().join(', ')} acknowledged ${cutOff} entries, the others ${others}: at least ${atLeast} each were expected`,
-          [{ ...deed }],
+          [{ ...faultEvent }],
         );
       }
       return measured.length > 0 ? pass(measured) : inconclusive(unjudged ?? 'no partition was verified');

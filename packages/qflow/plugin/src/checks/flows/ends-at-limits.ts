@@ -3,7 +3,7 @@ import { field } from '../field.ts';
 import { runawaysIn, type ToldRunaway } from './runaways.ts';
 
 /**
- * Reads the deed `steps.run-away`, and node events `step-finished` with `{outcome, which, used}`, `execution-started`
+ * Reads the fault event `steps.run-away`, and node events `step-finished` with `{outcome, which, used}`, `execution-started`
  * and `execution-ended`.
  */
 export function endsAtLimits(): Checker {

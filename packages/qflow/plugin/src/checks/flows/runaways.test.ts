@@ -1,4 +1,4 @@
-import { type At, deed, historyAt, phase, said } from '@qflow/testkit';
+import { type At, faultEvent, historyAt, phase, said } from '@qflow/testkit';
 import { describe, expect, test } from 'vitest';
 import { endsAtLimits } from './ends-at-limits.ts';
 import { flowsComplete } from './flows-complete.ts';
@@ -8,7 +8,7 @@ import { stepsBounded } from './steps-bounded.ts';
 const limits = { fuel: 1_000, memoryBytes: 100 };
 const handedIn = (ends: string): At => [
   0,
-  deed('steps.run-away', 'invoked', { owner: 'stranger-1', flows: [{ flow: 'bad', ends, limits }] }),
+  faultEvent('steps.run-away', 'invoked', { owner: 'stranger-1', flows: [{ flow: 'bad', ends, limits }] }),
 ];
 const begun = (execution: string, flow: string, atMs = 1): At => [
   atMs,
@@ -75,7 +75,7 @@ describe('ends-at-limits', () => {
 describe('steps-bounded', () => {
   const check = stepsBounded({ within: 40 });
   const waiting = (steps: number): At => [1, said('n2', 'steps-waiting', { steps })];
-  const aborted = (refused: number): At => [2, deed('steps.abort', 'invoked', { owner: 'stranger-1', refused })];
+  const aborted = (refused: number): At => [2, faultEvent('steps.abort', 'invoked', { owner: 'stranger-1', refused })];
 
   test('passes when some were turned away, with the most that waited', () => {
     expect(check.check(historyAt(waiting(16), waiting(32), aborted(7)))).toEqual({

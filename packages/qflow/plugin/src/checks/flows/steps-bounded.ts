@@ -1,4 +1,4 @@
-import { type Checker, fail, inconclusive, isDeed, isNodeEvent, pass } from '@qflow/checkers';
+import { type Checker, fail, inconclusive, isFaultEvent, isNodeEvent, pass } from '@qflow/checkers';
 import { field } from '../field.ts';
 
 export interface StepsBoundedOptions {
@@ -8,7 +8,7 @@ export interface StepsBoundedOptions {
 
 /**
  * Reads node events `steps-waiting` with `{steps}`, by which honest nodes tell that they have twice as many as ever
- * before, and the deed `steps.abort` with `{refused}`.
+ * before, and the fault event `steps.abort` with `{refused}`.
  */
 export function stepsBounded({ within }: StepsBoundedOptions): Checker {
   return {
@@ -29,7 +29,7 @@ export function stepsBounded({ within }: StepsBoundedOptions): Checker {
         greatest = Math.max(greatest, steps);
       }
       const refused = events
-        .filter(isDeed)
+        .filter(isFaultEvent)
         .filter(({ f }) => f === 'steps.abort')
         .reduce((sum, { value }) => sum + ((value as { readonly refused?: number } | null)?.refused ?? 0), 0);
       return refused > 0

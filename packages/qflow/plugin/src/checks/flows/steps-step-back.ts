@@ -1,4 +1,4 @@
-import { type Checker, type Evidence, fail, inconclusive, isDeed, pass } from '@qflow/checkers';
+import { type Checker, type Evidence, fail, inconclusive, isFaultEvent, pass } from '@qflow/checkers';
 
 interface Times extends Evidence {
   readonly node: string;
@@ -14,7 +14,7 @@ export function stepsStepBack(): Checker {
     category: 'performance',
 
     check({ events }) {
-      const proofs = events.filter(isDeed).filter(({ f, phase }) => f === 'busy-steps' && phase === 'proved');
+      const proofs = events.filter(isFaultEvent).filter(({ f, phase }) => f === 'busy-steps' && phase === 'proved');
       const counted: Times[] = [];
       for (const proof of proofs) {
         const { evidence } = proof.value as { readonly evidence?: { readonly processor?: readonly Times[] } };

@@ -4,7 +4,7 @@ import {
   fail,
   type History,
   inconclusive,
-  isDeed,
+  isFaultEvent,
   isNodeEvent,
   isPhase,
   type NodeEvent,
@@ -70,6 +70,6 @@ const isStored = (start: NodeEvent, { events }: History): boolean =>
     const isNear = Math.abs(event.time - start.time) < spareNs;
     if (isNodeEvent(event))
       return event.node === start.node && (!event.honest || (isNear && event.event === 'armed-stop'));
-    if (!isDeed(event) || ((event.value as Fields | null)?.node ?? start.node) !== start.node) return false;
+    if (!isFaultEvent(event) || ((event.value as Fields | null)?.node ?? start.node) !== start.node) return false;
     return excusing.test(event.f) || (isNear && event.f.startsWith('processes.'));
   });

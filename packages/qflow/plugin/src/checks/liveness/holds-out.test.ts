@@ -1,5 +1,5 @@
 import type { Json } from '@qflow/checkers';
-import { type At, deed, end, historyAt, invoke, phase, said } from '@qflow/testkit';
+import { type At, end, faultEvent, historyAt, invoke, phase, said } from '@qflow/testkit';
 import { expect, test } from 'vitest';
 import { holdsOut } from './holds-out.ts';
 
@@ -50,7 +50,7 @@ const shown = (f: string, one: Json, other: Json): At[] => [
   ...read('n2', f, 'd', { value: other }),
 ];
 const differing = shown('entries', ['a'], []);
-const spoiled = (f: string, node: string): At[] => [[1_000, deed(f, 'invoked', { node })]];
+const spoiled = (f: string, node: string): At[] => [[1_000, faultEvent(f, 'invoked', { node })]];
 const received = (atMs: number): At[] => [[atMs, said('n2', 'document-received', { document: 'd' })]];
 
 test('without a siege there is nothing to judge', () => {

@@ -3,7 +3,7 @@ import {
   fail,
   type History,
   inconclusive,
-  isDeed,
+  isFaultEvent,
   isNodeEvent,
   linesOf,
   type NodeEvent,
@@ -19,7 +19,7 @@ const quietNs = 5e9;
 const spoiling: ReadonlySet<string> = new Set(['disks.wipe', 'disks.flip', 'disks.damage-blocks']);
 
 /**
- * Reads the deeds, node events `document-received`, and `besieged` with `{height, reached, waitedMs, sick, tolerated}`, and the reads that follow them under harm.
+ * Reads the fault events, node events `document-received`, and `besieged` with `{height, reached, waitedMs, sick, tolerated}`, and the reads that follow them under harm.
  * Where sick nodes and lost disks are too many together, only the documents have to agree.
  */
 export function holdsOut(): Checker {
@@ -87,7 +87,7 @@ const isStillReceiving = ({ events }: History, look: NodeEvent): boolean =>
   );
 
 function faultyIn({ events }: History, look: NodeEvent): ReadonlySet<unknown> {
-  const spoiled = events.filter(isDeed).filter(({ f }) => spoiling.has(f));
+  const spoiled = events.filter(isFaultEvent).filter(({ f }) => spoiling.has(f));
   const names = spoiled.map(({ value }) => (value as { readonly node?: unknown } | null)?.node);
   return new Set([...(field(look, 'sick') as readonly string[]), ...names]);
 }

@@ -12,8 +12,8 @@ import { field } from '../field.ts';
 import { withBareQuorum } from './bare-quorum.ts';
 
 /**
- * Reads the deeds, all operations, and node events `standing` with `{documents, delivered, blocks, of}`. It judges those that were
- * written `withinMs` after the last deed and the last request.
+ * Reads the fault events, all operations, and node events `standing` with `{documents, delivered, blocks, of}`. It judges those that were
+ * written `withinMs` after the last fault event and the last request.
  */
 export function livingAgree({ withinMs }: { readonly withinMs: number }): Checker {
   return {

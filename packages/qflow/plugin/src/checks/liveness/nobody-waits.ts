@@ -3,7 +3,7 @@ import {
   fail,
   type History,
   inconclusive,
-  isDeed,
+  isFaultEvent,
   isPhase,
   linesOf,
   operations,
@@ -19,7 +19,7 @@ export interface NobodyWaitsOptions {
 }
 
 /**
- * Reads all operations, the deeds, and the phases `steady-state` and `recovery`: nothing is harmed from the first to the first deed, and from
+ * Reads all operations, the fault events, and the phases `steady-state` and `recovery`: nothing is harmed from the first to the first fault event, and from
  * the second on. Nor does it count as harm that as many nodes are dead as may be, while nothing else is done.
  */
 export function nobodyWaits({ withinMs, inLine = [] }: NobodyWaitsOptions): Checker {
@@ -62,7 +62,7 @@ function longestWithout(timesNs: readonly number[], { fromNs, toNs }: Span): num
 function calmOf({ events }: History, endNs: number): readonly Span[] {
   const phaseNs = (name: string): number | undefined => events.find((one) => isPhase(one) && one.phase === name)?.time;
   const [beganNs, recoveryNs] = [phaseNs('steady-state') ?? phaseNs('baseline'), phaseNs('recovery')];
-  const firstNs = events.find((one) => isDeed(one))?.time ?? endNs;
+  const firstNs = events.find((one) => isFaultEvent(one))?.time ?? endNs;
   return [
     ...(beganNs === undefined ? [] : [{ fromNs: beganNs, toNs: firstNs }]),
     ...(recoveryNs === undefined ? [] : [{ fromNs: recoveryNs, toNs: endNs }]),

@@ -1,4 +1,4 @@
-import { type At, deed, end, historyAt, invoke, phase, said } from '@qflow/testkit';
+import { type At, end, faultEvent, historyAt, invoke, phase, said } from '@qflow/testkit';
 import { describe, expect, test } from 'vitest';
 import { recoveryTimes } from './recovery-times.ts';
 
@@ -12,8 +12,8 @@ const before: readonly At[] = [
 /** A leader that stopped itself and was killed; noticed and survived after so many milliseconds. */
 const failure = (atMs: number, process: number, noticedMs: number, servedMs: number): readonly At[] => [
   [atMs, said('n1', 'armed-stop', { event: 'proposed' })],
-  [atMs + 1, deed('processes.kill', 'invoked', { node: 'n1' })],
-  [atMs + 2, deed('crash', 'proved', { nodes: ['n1'] })],
+  [atMs + 1, faultEvent('processes.kill', 'invoked', { node: 'n1' })],
+  [atMs + 2, faultEvent('crash', 'proved', { nodes: ['n1'] })],
   [atMs + 3, invoke(process)],
   [atMs + noticedMs, said('n2', 'peer-disconnected', { peer: 0 })],
   [atMs + servedMs, end(process, 'ok')],
@@ -65,8 +65,8 @@ describe('of executors', () => {
         [190, said('n2', 'leg-committed', { execution, leg: 1 })],
         [200, said('n1', 'step-started', { execution, step: 'b' })],
         [200, said('n1', 'armed-stop', { event: 'step-started' })],
-        [201, deed('processes.kill', 'invoked', { node: 'n1' })],
-        [202, deed('crash', 'proved', { nodes: ['n1'] })],
+        [201, faultEvent('processes.kill', 'invoked', { node: 'n1' })],
+        [202, faultEvent('crash', 'proved', { nodes: ['n1'] })],
         ...after,
       ),
     );
@@ -117,7 +117,7 @@ describe('of executors', () => {
       [190, said('n2', 'execution-ended', { execution })],
       [200, said('n1', 'step-started', { execution, step: 'b' })],
       [200, said('n1', 'armed-stop', { event: 'step-started' })],
-      [202, deed('crash', 'proved', { nodes: ['n1'] })],
+      [202, faultEvent('crash', 'proved', { nodes: ['n1'] })],
       noticed,
     );
 

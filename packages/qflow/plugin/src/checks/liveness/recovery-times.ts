@@ -1,11 +1,11 @@
 import {
   type Checker,
-  type DeedEvent,
   type Evidence,
+  type FaultEvent,
   fail,
   type History,
   inconclusive,
-  isDeed,
+  isFaultEvent,
   isNodeEvent,
   isPhase,
   type NodeEvent,
@@ -46,7 +46,7 @@ interface Sample {
 
 /**
  * Of an executor: until the execution that it was at goes on or ends elsewhere. A pass tells the distributions in
- * `measured`. Reads the deeds `processes.*` and `proved`, and what nodes say: `armed-stop`, lost peers, changed views,
+ * `measured`. Reads the fault events `processes.*` and `proved`, and what nodes say: `armed-stop`, lost peers, changed views,
  * and of flows `step-started`, `step-reassigned`, `leg-committed` and `execution-ended`.
  */
 export function recoveryTimes({ budgets, samplesAtLeast }: RecoveryTimesOptions): Checker {
@@ -91,25 +91,25 @@ export function recoveryTimes({ budgets, samplesAtLeast }: RecoveryTimesOptions)
 function samplesOf(history: History): readonly Sample[] {
   const served = operations(history).filter(({ outcome }) => outcome === 'ok');
   const said = history.events.filter(isNodeEvent).sort((one, other) => one.time - other.time);
-  const deeds = history.events.filter(isDeed);
-  const proved = deeds.filter(({ phase }) => phase === 'proved');
-  return proved.flatMap((deed, place): Sample | readonly [] => {
-    const victims = nodesOf(deed);
+  const faultEvents = history.events.filter(isFaultEvent);
+  const proved = faultEvents.filter(({ phase }) => phase === 'proved');
+  return proved.flatMap((faultEvent, place): Sample | readonly [] => {
+    const victims = nodesOf(faultEvent);
     const afterNs = proved[place - 1]?.time ?? 0;
     const armed = said.find(({ event, node, time }) => {
-      return event === 'armed-stop' && victims.includes(node) && time > afterNs && time < deed.time;
+      return event === 'armed-stop' && victims.includes(node) && time > afterNs && time < faultEvent.time;
     });
-    const atNs = armed?.time ?? doneAt(deed, deeds, victims, afterNs);
+    const atNs = armed?.time ?? doneAt(faultEvent, faultEvents, victims, afterNs);
     const untilNs = proved[place + 1]?.time ?? Number.POSITIVE_INFINITY;
     const detectMs = millisecondsTo(noticed(said, victims, atNs, untilNs)?.time, atNs);
     if (armed !== undefined && isAtStep(armed)) {
       const wentOn = goesOn(said, armed);
       // It was late: nothing waited for it.
       if (wentOn === 'over') return [];
-      return { kind: `${deed.f} executor`, detectMs, recoverMs: millisecondsTo(wentOn?.time, atNs) };
+      return { kind: `${faultEvent.f} executor`, detectMs, recoverMs: millisecondsTo(wentOn?.time, atNs) };
     }
     return {
-      kind: armed === undefined ? deed.f : `${deed.f} leader`,
+      kind: armed === undefined ? faultEvent.f : `${faultEvent.f} leader`,
       detectMs,
       recoverMs: millisecondsTo(firstServed(served, atNs), atNs),
     };
@@ -117,8 +117,13 @@ function samplesOf(history: History): readonly Sample[] {
 }
 
 /** When the control did it. */
-function doneAt(proof: DeedEvent, deeds: readonly DeedEvent[], victims: readonly string[], afterNs: number): number {
-  const done = deeds.find(({ phase, time, value }) => {
+function doneAt(
+  proof: FaultEvent,
+  faultEvents: readonly FaultEvent[],
+  victims: readonly string[],
+  afterNs: number,
+): number {
+  const done = faultEvents.find(({ phase, time, value }) => {
     const node = typeof value === 'object' && value !== null && 'node' in value ? String(value.node) : '';
     return phase === 'invoked' && time > afterNs && time <= proof.time && victims.includes(node);
   });

@@ -1,4 +1,4 @@
-import { type At, deed, end, historyAt, invoke, said } from '@qflow/testkit';
+import { type At, end, faultEvent, historyAt, invoke, said } from '@qflow/testkit';
 import { expect, test } from 'vitest';
 import { disksKeepPace } from '../storage/disks-keep-pace.ts';
 import { livingAgree } from './living-agree.ts';
@@ -6,8 +6,8 @@ import { nobodyWaits } from './nobody-waits.ts';
 
 const inOrder = (...lines: readonly At[]) => historyAt(...lines.toSorted(([one], [other]) => one - other));
 const harm = (f: string, fromMs: number, toMs: number, ...nodes: readonly string[]): At[] => [
-  [fromMs, deed(f, 'proved', { nodes, tolerated: 1 })],
-  [toMs, deed(f, 'healed', { nodes })],
+  [fromMs, faultEvent(f, 'proved', { nodes, tolerated: 1 })],
+  [toMs, faultEvent(f, 'healed', { nodes })],
 ];
 const oneDead = harm('crash', 1_000, 9_000, 'n4');
 
@@ -16,9 +16,13 @@ test.each<[string, string, At[]]>([
   ['two are', 'pass', [...oneDead, ...harm('crash', 1_100, 8_900, 'n3')]],
   ['links are harmed, too', 'inconclusive', [...harm('latency', 900, 9_100), ...oneDead]],
   ['links were harmed long before', 'fail', [...harm('latency', 900, 2_000), ...oneDead]],
-  ['another one has lost its disk', 'inconclusive', [[500, deed('disks.wipe', 'invoked', { node: 'n1' })], ...oneDead]],
-])('whoever waits for long while %s: %s', (_, verdict, deeds) => {
-  const history = inOrder(...deeds, [1_500, invoke(1)], [9_500, end(1, 'ok')]);
+  [
+    'another one has lost its disk',
+    'inconclusive',
+    [[500, faultEvent('disks.wipe', 'invoked', { node: 'n1' })], ...oneDead],
+  ],
+])('whoever waits for long while %s: %s', (_, verdict, faultEvents) => {
+  const history = inOrder(...faultEvents, [1_500, invoke(1)], [9_500, end(1, 'ok')]);
 
   expect(nobodyWaits({ withinMs: 3_000 }).check(history).verdict).toBe(verdict);
 });
@@ -54,7 +58,7 @@ test.each<[string, string, At[]]>([
     'starts on an empty disk',
     'pass',
     [
-      [200, deed('disks.wipe', 'invoked', { node: 'n1' })],
+      [200, faultEvent('disks.wipe', 'invoked', { node: 'n1' })],
       [300, said('n1', 'started', { height: 0 })],
     ],
   ],

@@ -1,10 +1,10 @@
-import { type At, deed, historyAt, said } from '@qflow/testkit';
+import { type At, faultEvent, historyAt, said } from '@qflow/testkit';
 import { expect, test } from 'vitest';
 import { onlySeatsCount } from './only-seats-count.ts';
 
-const come: At = [10, deed('byzantine.strangers', 'invoked', { node: 'n1', identities: 60 })];
-const refused: At = [20, deed('strangers', 'proved', { nodes: [], evidence: { at: { n1: { refused: 3 } } } })];
-const gone = (letIn: number): At => [90, deed('byzantine.strangers-gone', 'invoked', { node: 'n1', letIn })];
+const come: At = [10, faultEvent('byzantine.strangers', 'invoked', { node: 'n1', identities: 60 })];
+const refused: At = [20, faultEvent('strangers', 'proved', { nodes: [], evidence: { at: { n1: { refused: 3 } } } })];
+const gone = (letIn: number): At => [90, faultEvent('byzantine.strangers-gone', 'invoked', { node: 'n1', letIn })];
 const check = (...events: readonly At[]) => onlySeatsCount().check(historyAt(...events));
 
 test('passes when nodes refuse strangers and nothing else comes of them', () => {

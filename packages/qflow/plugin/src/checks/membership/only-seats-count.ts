@@ -1,9 +1,9 @@
-import { type Checker, fail, inconclusive, isDeed, isNodeEvent, pass } from '@qflow/checkers';
-import { deedWindows } from '@qflow/core';
+import { type Checker, fail, inconclusive, isFaultEvent, isNodeEvent, pass } from '@qflow/checkers';
+import { injectionWindows } from '@qflow/core';
 import { field } from '../field.ts';
 
 /**
- * Whoever sits approves nothing while they are there. Reads the deeds `strangers` (proved), `byzantine.strangers` and
+ * Whoever sits approves nothing while they are there. Reads the fault events `strangers` (proved), `byzantine.strangers` and
  * `byzantine.strangers-gone` `{node, knocked, letIn, asked, counted}`, and node events `epoch-closed` `{seat}` and `change-approved`
  * `{seat, by}`.
  */
@@ -16,8 +16,8 @@ export function onlySeatsCount(): Checker {
     reads: ['strangers-refused'],
 
     check(history) {
-      const deeds = history.events.filter(isDeed);
-      const comeNs = deeds.find(({ f }) => f === 'byzantine.strangers')?.time ?? Number.POSITIVE_INFINITY;
+      const faultEvents = history.events.filter(isFaultEvent);
+      const comeNs = faultEvents.find(({ f }) => f === 'byzantine.strangers')?.time ?? Number.POSITIVE_INFINITY;
       const said = history.events.filter(isNodeEvent).filter(({ time, honest }) => honest && time > comeNs);
       const taken = said.find(({ event }) => event === 'epoch-closed');
       if (taken !== undefined) {
@@ -28,12 +28,12 @@ export function onlySeatsCount(): Checker {
         const reason = `${approved.node} counted an approval of validator ${field(approved, 'by')}, which gave none`;
         return fail(reason, [{ ...approved }]);
       }
-      const gone = deeds.filter(({ f }) => f === 'byzantine.strangers-gone');
-      const heard = gone.find((deed) => Number(field(deed, 'letIn')) > 0);
+      const gone = faultEvents.filter(({ f }) => f === 'byzantine.strangers-gone');
+      const heard = gone.find((faultEvent) => Number(field(faultEvent, 'letIn')) > 0);
       if (heard !== undefined) {
         return fail(`${field(heard, 'node')} treated an unknown peer as a member`, [{ ...heard }]);
       }
-      return deedWindows(history, 'strangers', 'byzantine.strangers-gone').length > 0
+      return injectionWindows(history, 'strangers', 'byzantine.strangers-gone').length > 0
         ? pass(gone.map(({ value }) => value as Record<string, never>))
         : inconclusive('no node refused an unknown peer');
     },

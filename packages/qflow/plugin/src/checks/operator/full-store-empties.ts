@@ -1,4 +1,4 @@
-import { type Checker, fail, inconclusive, isDeed, pass } from '@qflow/checkers';
+import { type Checker, fail, inconclusive, isFaultEvent, pass } from '@qflow/checkers';
 import { operatorEvents } from '../../controls/operator-control.ts';
 import type { StoreCycle } from '../../controls/store-cycle.ts';
 
@@ -12,7 +12,7 @@ export function fullStoreEmpties(): Checker {
 
     check({ events }) {
       const cycles = events
-        .filter(isDeed)
+        .filter(isFaultEvent)
         .flatMap(({ f, value }) => (f === operatorEvents.storeCycle ? [value as StoreCycle] : []))
         .filter(({ files, refusal }) => files > 0 && refusal !== null);
       if (cycles.length === 0) return inconclusive('the store never became full');

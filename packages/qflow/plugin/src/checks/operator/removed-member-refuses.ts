@@ -1,4 +1,4 @@
-import { type Checker, fail, inconclusive, isDeed, pass } from '@qflow/checkers';
+import { type Checker, fail, inconclusive, isFaultEvent, pass } from '@qflow/checkers';
 import { operatorEvents, type RemovedMember } from '../../controls/operator-control.ts';
 
 /** Judges the responses that the fault `remove-member` has recorded. */
@@ -10,7 +10,7 @@ export function removedMemberRefuses(): Checker {
     isFinalOnceFailed: true,
 
     check({ events }) {
-      const probes = events.filter(isDeed).filter(({ f }) => f === operatorEvents.removedMember);
+      const probes = events.filter(isFaultEvent).filter(({ f }) => f === operatorEvents.removedMember);
       for (const probe of probes) {
         const { node, isReady, responses } = probe.value as RemovedMember;
         const wrong = [...responses.flatMap(problemWith), ...(isReady ? ['reported ready'] : [])];

@@ -1,4 +1,4 @@
-import { type At, deed, end, historyAt, invoke, phase, said } from '@qflow/testkit';
+import { type At, end, faultEvent, historyAt, invoke, phase, said } from '@qflow/testkit';
 import { describe, expect, test } from 'vitest';
 import { consensusNotStarved } from './consensus-not-starved.ts';
 import { queuesBounded } from './queues-bounded.ts';
@@ -7,9 +7,9 @@ describe('consensus-not-starved', () => {
   const check = consensusNotStarved({ withinMs: 100 });
   const flooded = (...events: readonly At[]) =>
     check.check(
-      historyAt([0, deed('links.message-flood', 'invoked', { rule: 'rule-1' })], ...events, [
+      historyAt([0, faultEvent('links.message-flood', 'invoked', { rule: 'rule-1' })], ...events, [
         1_000,
-        deed('links.remove', 'invoked', { rule: 'rule-1' }),
+        faultEvent('links.remove', 'invoked', { rule: 'rule-1' }),
       ]),
     );
   const final = (atMs: number): At => [atMs, said('n1', 'finalized', { view: atMs })];
@@ -35,7 +35,7 @@ describe('consensus-not-starved', () => {
 
   test('takes the healing of everything for the end of a flood', () => {
     const history = historyAt(
-      [0, deed('links.message-flood', 'invoked', { rule: 'rule-1' })],
+      [0, faultEvent('links.message-flood', 'invoked', { rule: 'rule-1' })],
       [10, invoke(1)],
       final(20),
       [200, phase('heal')],
@@ -49,7 +49,7 @@ describe('consensus-not-starved', () => {
     ['no link was flooded', historyAt([10, invoke(1)], final(20))],
     [
       'nobody asked for anything meanwhile',
-      historyAt([0, deed('links.message-flood', 'invoked', { rule: 'r' })], final(20), [900, phase('heal')]),
+      historyAt([0, faultEvent('links.message-flood', 'invoked', { rule: 'r' })], final(20), [900, phase('heal')]),
     ],
   ])('is inconclusive when %s', (_, history) => {
     expect(check.check(history).verdict).toBe('inconclusive');

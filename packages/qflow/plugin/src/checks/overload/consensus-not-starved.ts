@@ -1,10 +1,10 @@
 import {
   type Checker,
-  type DeedEvent,
+  type FaultEvent,
   fail,
   type History,
   inconclusive,
-  isDeed,
+  isFaultEvent,
   isNodeEvent,
   isOperation,
   isPhase,
@@ -21,14 +21,14 @@ export interface ConsensusNotStarvedOptions {
   readonly under?: keyof typeof harms;
 }
 
-/** The deeds that begin and end it, and the field that both name it by. */
+/** The fault events that begin and end it, and the field that both name it by. */
 const harms = {
   'a flood of the links': { begins: 'links.message-flood', ends: 'links.remove', names: 'rule' },
   'narrow links': { begins: 'links.bandwidth', ends: 'links.remove', names: 'rule' },
   'busy steps': { begins: 'steps.run-away', ends: 'steps.abort', names: 'owner' },
 } as const;
 
-/** Reads the deeds that begin and end that harm, and node events `finalized`. */
+/** Reads the fault events that begin and end that harm, and node events `finalized`. */
 export function consensusNotStarved({ withinMs, under = 'a flood of the links' }: ConsensusNotStarvedOptions): Checker {
   return {
     name: 'consensus-not-starved',
@@ -50,7 +50,7 @@ export function consensusNotStarved({ withinMs, under = 'a flood of the links' }
       let longestMs = 0;
       let judged = 0;
 
-      for (const { deed, fromNs, toNs } of scarcities) {
+      for (const { faultEvent, fromNs, toNs } of scarcities) {
         for (const asked of askedNs) {
           // One whose time is not over when that ends says nothing about it.
           if (asked < fromNs || asked + withinMs * 1e6 > toNs) continue;
@@ -61,7 +61,7 @@ export function consensusNotStarved({ withinMs, under = 'a flood of the links' }
           if (waitedMs > withinMs) {
             return fail(
               `under ${under} no block became final for ${waitedMs.toFixed(0)} ms, allowed are ${withinMs} ms`,
-              [{ ...deed }],
+              [{ ...faultEvent }],
             );
           }
         }
@@ -74,7 +74,7 @@ export function consensusNotStarved({ withinMs, under = 'a flood of the links' }
 }
 
 interface Scarcity {
-  readonly deed: DeedEvent;
+  readonly faultEvent: FaultEvent;
   readonly fromNs: number;
   readonly toNs: number;
 }
@@ -83,17 +83,17 @@ function scarcitiesOf(
   { events }: History,
   { begins, ends, names }: (typeof harms)[keyof typeof harms],
 ): readonly Scarcity[] {
-  const begun = new Map<unknown, DeedEvent>();
+  const begun = new Map<unknown, FaultEvent>();
   const found: Scarcity[] = [];
-  const nameOf = ({ value }: DeedEvent): unknown => (value as Readonly<Record<string, unknown>> | null)?.[names];
+  const nameOf = ({ value }: FaultEvent): unknown => (value as Readonly<Record<string, unknown>> | null)?.[names];
   const end = (name: unknown, toNs: number): void => {
-    const deed = begun.get(name);
-    if (deed !== undefined) found.push({ deed, fromNs: deed.time, toNs });
+    const faultEvent = begun.get(name);
+    if (faultEvent !== undefined) found.push({ faultEvent, fromNs: faultEvent.time, toNs });
     begun.delete(name);
   };
   for (const event of events) {
     if (isPhase(event) && event.phase === 'heal') for (const name of [...begun.keys()]) end(name, event.time);
-    if (!isDeed(event) || event.phase !== 'invoked') continue;
+    if (!isFaultEvent(event) || event.phase !== 'invoked') continue;
     if (event.f === begins) begun.set(nameOf(event), event);
     if (event.f === ends) end(nameOf(event), event.time);
   }

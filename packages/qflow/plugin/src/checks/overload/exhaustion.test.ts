@@ -1,15 +1,15 @@
 import { nodesSurvive, servesThoseConnected } from '@qflow/suites';
-import { type At, deed, end, historyAt, invoke, said } from '@qflow/testkit';
+import { type At, end, faultEvent, historyAt, invoke, said } from '@qflow/testkit';
 import { describe, expect, test } from 'vitest';
 import { silentWhileFull } from '../storage/silent-while-full.ts';
 import { shedsInTime } from './sheds-in-time.ts';
 
 describe('silent-while-full', () => {
-  const proved: At = [10, deed('full-disk', 'proved', { nodes: ['n1'], evidence: { says: { n1: 'failing' } } })];
+  const proved: At = [10, faultEvent('full-disk', 'proved', { nodes: ['n1'], evidence: { says: { n1: 'failing' } } })];
   const failed: At = [5, said('n1', 'storage-failed', { code: 'ENOSPC' })];
   const saysWell = { nodes: ['n1'], injectedAtMs: 4, evidence: { says: { n1: 'voting' } } };
-  const well: At = [10, deed('full-disk', 'proved', saysWell)];
-  const freed: At = [20, deed('disks.free', 'invoked', { node: 'n1' })];
+  const well: At = [10, faultEvent('full-disk', 'proved', saysWell)];
+  const freed: At = [20, faultEvent('disks.free', 'invoked', { node: 'n1' })];
   const check = (...events: readonly At[]) => silentWhileFull().check(historyAt(...events));
 
   test('passes when the node says so, and nothing else until there is space', () => {
@@ -28,12 +28,12 @@ describe('silent-while-full', () => {
   });
 
   test.each(['processes.kill', 'processes.terminate'])('asks nothing of the life that follows %s', (ending) => {
-    const ended: At = [12, deed(ending, 'invoked', { node: 'n1' })];
+    const ended: At = [12, faultEvent(ending, 'invoked', { node: 'n1' })];
     expect(check(failed, proved, ended, [15, said('n1', 'vote')], freed).verdict).toBe('pass');
   });
 
   test('passes what it had begun to say before it was stopped, and says when it goes on', () => {
-    const resumed: At = [12, deed('processes.resume', 'invoked', { node: 'n1' })];
+    const resumed: At = [12, faultEvent('processes.resume', 'invoked', { node: 'n1' })];
     expect(check(failed, proved, resumed, [12, said('n1', 'vote')], freed).verdict).toBe('pass');
     expect(check(failed, proved, resumed, [14, said('n1', 'vote')], freed).verdict).toBe('fail');
   });
@@ -72,16 +72,16 @@ describe('silent-while-full', () => {
   });
 
   test('asks nothing more of a node that was killed: what it had not synced is gone, and there is room again', () => {
-    const killed = deed('processes.kill', 'invoked', { node: 'n1' });
+    const killed = faultEvent('processes.kill', 'invoked', { node: 'n1' });
     const vote: At = [15, said('n1', 'vote')];
     expect(check(failed, proved, [12, killed], vote, freed).verdict).toBe('pass');
     // Before the proof, which then shows something else.
-    const late: At = [10, deed('full-disk', 'proved', { nodes: ['n1'], injectedAtMs: 4, evidence: {} })];
+    const late: At = [10, faultEvent('full-disk', 'proved', { nodes: ['n1'], injectedAtMs: 4, evidence: {} })];
     expect(check([0, said('n2', 'vote')], failed, [7, killed], late, vote, freed).verdict).toBe('inconclusive');
   });
 
   test('does not judge a FUSE disk, where a vote may have found room', () => {
-    const onFuse = deed('full-disk', 'proved', { nodes: ['n1'], evidence: { hits: [{ node: 'n1', calls: 1 }] } });
+    const onFuse = faultEvent('full-disk', 'proved', { nodes: ['n1'], evidence: { hits: [{ node: 'n1', calls: 1 }] } });
     expect(check(failed, [10, onFuse], [15, said('n1', 'vote')]).verdict).toBe('inconclusive');
   });
 
@@ -91,7 +91,7 @@ describe('silent-while-full', () => {
 });
 
 describe('nodes-survive', () => {
-  const harmed: At = [1, deed('few-descriptors', 'proved', { nodes: ['n1'] })];
+  const harmed: At = [1, faultEvent('few-descriptors', 'proved', { nodes: ['n1'] })];
   const exited = (exitCode: number | null, signal: string | null): At => [
     2,
     said('n1', 'process-exited', { exitCode, signal }),
@@ -111,7 +111,7 @@ describe('nodes-survive', () => {
   });
 
   test('passes when one ends that was left no memory, and fails when another does', () => {
-    const left = (node: string): At => [1, deed('resources.memory', 'invoked', { node, megabytes: 0 })];
+    const left = (node: string): At => [1, faultEvent('resources.memory', 'invoked', { node, megabytes: 0 })];
     expect(check(harmed, left('n1'), exited(null, 'SIGABRT')).verdict).toBe('pass');
     expect(check(harmed, left('n2'), exited(null, 'SIGABRT')).verdict).toBe('fail');
   });
@@ -124,9 +124,9 @@ describe('nodes-survive', () => {
 describe('sheds-in-time', () => {
   const proved = (held: number): At => {
     const evidence = { megabytes: [{ node: 'n1', held, limit: 100 }] };
-    return [10, deed('little-memory', 'proved', { nodes: ['n1'], evidence })];
+    return [10, faultEvent('little-memory', 'proved', { nodes: ['n1'], evidence })];
   };
-  const restored: At = [20, deed('resources.give-back', 'invoked', { node: 'n1' })];
+  const restored: At = [20, faultEvent('resources.give-back', 'invoked', { node: 'n1' })];
   const pressure = (at: number, level: string, resource: string | null = 'memory'): At => [
     at,
     said('n1', 'pressure', { level, resource, share: 0.8 }),
@@ -151,7 +151,7 @@ describe('sheds-in-time', () => {
 
   test('is inconclusive where memory was left, or none at all', () => {
     expect(check(proved(60), restored).verdict).toBe('inconclusive');
-    expect(check([10, deed('little-memory', 'proved', { nodes: ['n1'], evidence: { state: {} } })]).verdict).toBe(
+    expect(check([10, faultEvent('little-memory', 'proved', { nodes: ['n1'], evidence: { state: {} } })]).verdict).toBe(
       'inconclusive',
     );
   });
@@ -168,9 +168,9 @@ describe('serves-those-connected', () => {
     servesThoseConnected({ share: 0.25 }).check(
       historyAt(
         ...before,
-        [30, deed('few-descriptors', 'proved', { nodes: ['n1'] })],
+        [30, faultEvent('few-descriptors', 'proved', { nodes: ['n1'] })],
         ...asks(31, asked, answered),
-        [50, deed('resources.restore', 'invoked', { node: 'n1' })],
+        [50, faultEvent('resources.restore', 'invoked', { node: 'n1' })],
         [51, invoke(99, { node: 'n1' })],
       ),
     );
@@ -187,9 +187,9 @@ describe('serves-those-connected', () => {
   test('does not count responses that come after the held connections have closed', () => {
     const all = Array.from({ length: 12 }, (_, process) => process);
     const history = historyAt(
-      [30, deed('hold-connections', 'proved', { nodes: ['n1'] })],
+      [30, faultEvent('hold-connections', 'proved', { nodes: ['n1'] })],
       ...all.map((process): At => [31, invoke(process, { node: 'n1' })]),
-      [50, deed('resources.let-go', 'invoked', { node: 'n1' })],
+      [50, faultEvent('resources.let-go', 'invoked', { node: 'n1' })],
       ...all.map((process): At => [51, end(process, 'ok', { node: 'n1' })]),
     );
     expect(servesThoseConnected({ share: 0.25, under: 'hold-connections' }).check(history).verdict).toBe('fail');

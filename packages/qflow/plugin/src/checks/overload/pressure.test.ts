@@ -1,5 +1,5 @@
 import { noTrend } from '@qflow/suites';
-import { type At, deed, historyAt, phase, said } from '@qflow/testkit';
+import { type At, faultEvent, historyAt, phase, said } from '@qflow/testkit';
 import { describe, expect, test } from 'vitest';
 import { stepsStepBack } from '../flows/steps-step-back.ts';
 import { peersComeBack } from '../peers/peers-come-back.ts';
@@ -8,7 +8,9 @@ import { warnsFirst } from './warns-first.ts';
 describe('steps-step-back', () => {
   const check = (...steppedBackMs: readonly number[]) => {
     const processor = steppedBackMs.map((ms, index) => ({ node: `n${index + 1}`, servingMs: 100, steppedBackMs: ms }));
-    return stepsStepBack().check(historyAt([1, deed('busy-steps', 'proved', { nodes: [], evidence: { processor } })]));
+    return stepsStepBack().check(
+      historyAt([1, faultEvent('busy-steps', 'proved', { nodes: [], evidence: { processor } })]),
+    );
   };
 
   test('passes where threads that step back did the work, and fails with the node where none did', () => {
@@ -19,7 +21,7 @@ describe('steps-step-back', () => {
 });
 
 describe('warns-first', () => {
-  const proved: At = [1, deed('little-memory', 'proved', { nodes: ['n1'] })];
+  const proved: At = [1, faultEvent('little-memory', 'proved', { nodes: ['n1'] })];
   const check = (...levels: readonly string[]) =>
     warnsFirst().check(
       historyAt(
@@ -85,13 +87,13 @@ describe('peers-come-back', () => {
       historyAt(
         link(1, 'peer-connected', 1),
         link(2, 'peer-connected', 2),
-        [10, deed('hold-connections', 'proved', { nodes: ['n1'] })],
-        [20, deed('links.reset', 'invoked', { rule: 'r' })],
+        [10, faultEvent('hold-connections', 'proved', { nodes: ['n1'] })],
+        [20, faultEvent('links.reset', 'invoked', { rule: 'r' })],
         link(21, 'peer-disconnected', 1),
         link(22, 'peer-disconnected', 2),
-        [30, deed('links.remove', 'invoked', { rule: 'r' })],
+        [30, faultEvent('links.remove', 'invoked', { rule: 'r' })],
         ...events,
-        [500, deed('resources.let-go', 'invoked', { node: 'n1' })],
+        [500, faultEvent('resources.let-go', 'invoked', { node: 'n1' })],
         [501, said('n1', 'peer-connected', { peer: 2 })],
       ),
     );

@@ -1,11 +1,11 @@
 import { type Checker, type Evidence, fail, inconclusive, isNodeEvent, pass } from '@qflow/checkers';
-import { deedWindows } from '@qflow/core';
+import { injectionWindows } from '@qflow/core';
 
 /** From this share of what it may hold on, a node has to know that it runs short. */
 const shortFrom = 0.7;
 
 /**
- * Reads the deeds `little-memory` (proved) and `resources.give-back`, and the node events `pressure` with `{level,
+ * Reads the fault events `little-memory` (proved) and `resources.give-back`, and the node events `pressure` with `{level,
  * resource}`.
  */
 export function shedsInTime(): Checker {
@@ -17,7 +17,7 @@ export function shedsInTime(): Checker {
 
     check(history) {
       const judged: Evidence[] = [];
-      for (const { node, proved, toNs } of deedWindows(history, 'little-memory', 'resources.give-back')) {
+      for (const { node, proved, toNs } of injectionWindows(history, 'little-memory', 'resources.give-back')) {
         const memory = memoryOf(proved.value, node);
         if (memory === undefined) continue;
         const said = history.events

@@ -1,4 +1,4 @@
-import { type Checker, type Evidence, fail, inconclusive, isDeed, isNodeEvent, pass } from '@qflow/checkers';
+import { type Checker, type Evidence, fail, inconclusive, isFaultEvent, isNodeEvent, pass } from '@qflow/checkers';
 
 /** Reads the node events `pressure` with `{level, resource}`; and that harm was proved. */
 export function warnsFirst(): Checker {
@@ -9,7 +9,7 @@ export function warnsFirst(): Checker {
     reads: ['pressure'],
 
     check({ events }) {
-      if (!events.some((event) => isDeed(event) && event.phase === 'proved'))
+      if (!events.some((event) => isFaultEvent(event) && event.phase === 'proved'))
         return inconclusive('no fault was injected');
       const levels = new Map<string, string>();
       const warned: Evidence[] = [];

@@ -1,4 +1,4 @@
-import { type At, deed, historyAt, phase, said } from '@qflow/testkit';
+import { type At, faultEvent, historyAt, phase, said } from '@qflow/testkit';
 import { describe, expect, test } from 'vitest';
 import { findsTheOthers } from './finds-the-others.ts';
 import { knowsWhenAlone } from './knows-when-alone.ts';
@@ -7,11 +7,11 @@ const links = (atMs: number, ...peers: number[]): readonly At[] =>
   peers.map((peer) => [atMs, said('n1', 'peer-connected', { peer })]);
 const cut: readonly At[] = [
   ...links(5, 1, 2, 3),
-  [20, deed('partition', 'proved', { nodes: ['n1'], injectedAtMs: 10 })],
+  [20, faultEvent('partition', 'proved', { nodes: ['n1'], injectedAtMs: 10 })],
   [30, said('n1', 'started')],
   ...links(35, 1),
 ];
-const whole: At = [100, deed('links.remove', 'invoked', { rule: 'rule-1' })];
+const whole: At = [100, faultEvent('links.remove', 'invoked', { rule: 'rule-1' })];
 const end: At = [9_000, phase('judgement')];
 
 describe('knows-when-alone', () => {

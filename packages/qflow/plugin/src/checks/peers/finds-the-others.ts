@@ -1,4 +1,4 @@
-import { type Checker, type Evidence, fail, inconclusive, isDeed, pass } from '@qflow/checkers';
+import { type Checker, type Evidence, fail, inconclusive, isFaultEvent, pass } from '@qflow/checkers';
 import { partitionsOf } from '@qflow/core';
 import { linkedPeers } from './linked-peers.ts';
 
@@ -7,7 +7,7 @@ export interface FindsTheOthersOptions {
   readonly withinMs: number;
 }
 
-/** Reads the deeds that prove and undo a partition, and node events `started`, `peer-connected` and `peer-disconnected` `{peer}`. */
+/** Reads the fault events that prove and undo a partition, and node events `started`, `peer-connected` and `peer-disconnected` `{peer}`. */
 export function findsTheOthers({ withinMs }: FindsTheOthersOptions): Checker {
   return {
     name: 'finds-the-others',
@@ -19,10 +19,10 @@ export function findsTheOthers({ withinMs }: FindsTheOthersOptions): Checker {
     check(history) {
       const judged: Evidence[] = [];
       const endNs = history.events.at(-1)?.time ?? 0;
-      for (const { harmed, deed, toIndex } of partitionsOf(history)) {
+      for (const { harmed, faultEvent, toIndex } of partitionsOf(history)) {
         const whole = history.events.find((event) => event.index === toIndex);
-        if (whole === undefined || !isDeed(whole) || whole.time + withinMs * 1e6 > endNs) continue;
-        const { injectedAtMs } = deed.value as { readonly injectedAtMs: number };
+        if (whole === undefined || !isFaultEvent(whole) || whole.time + withinMs * 1e6 > endNs) continue;
+        const { injectedAtMs } = faultEvent.value as { readonly injectedAtMs: number };
         for (const node of harmed) {
           const before = linkedPeers(history, node, injectedAtMs * 1e6);
           const after = linkedPeers(history, node, whole.time + withinMs * 1e6);

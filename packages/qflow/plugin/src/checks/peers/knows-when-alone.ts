@@ -2,7 +2,7 @@ import { type Checker, type Evidence, fail, inconclusive, isNodeEvent, pass } fr
 import { partitionsOf } from '@qflow/core';
 
 /**
- * Until it does, its health is `degraded`. Reads node events `started` and `quorum-reached`, and the deeds that prove and heal a
+ * Until it does, its health is `degraded`. Reads node events `started` and `quorum-reached`, and the fault events that prove and heal a
  * partition, which name the nodes that are cut off.
  */
 export function knowsWhenAlone(): Checker {

@@ -1,10 +1,10 @@
 import {
   type Checker,
-  type DeedEvent,
+  type FaultEvent,
   fail,
   type History,
   inconclusive,
-  isDeed,
+  isFaultEvent,
   isNodeEvent,
   type NodeEvent,
   nodesOf,
@@ -18,7 +18,7 @@ export interface KnowsWhoIsGoneOptions {
 }
 
 /**
- * A node that may have been held up meanwhile is not judged, nor one that says that it fails. Reads the deeds, and node events
+ * A node that may have been held up meanwhile is not judged, nor one that says that it fails. Reads the fault events, and node events
  * `started`, and `links` `{to}`, which the framework asks for twice a second.
  */
 export function knowsWhoIsGone({ withinMs }: KnowsWhoIsGoneOptions): Checker {
@@ -30,10 +30,12 @@ export function knowsWhoIsGone({ withinMs }: KnowsWhoIsGoneOptions): Checker {
 
     check(history) {
       const lives = livesOf(history);
-      const deeds = history.events.filter(isDeed).filter(({ f }) => !noExcuses.has(f));
+      const faultEvents = history.events.filter(isFaultEvent).filter(({ f }) => !noExcuses.has(f));
       const touched = (node: string, fromNs: number, toNs: number): boolean =>
-        isHeldUp(deeds, node, fromNs) ||
-        deeds.some((deed) => deed.time >= fromNs && deed.time <= toNs && nodeOf(deed) === node);
+        isHeldUp(faultEvents, node, fromNs) ||
+        faultEvents.some(
+          (faultEvent) => faultEvent.time >= fromNs && faultEvent.time <= toNs && nodeOf(faultEvent) === node,
+        );
       let judged = 0;
       for (const told of history.events.filter(isNodeEvent)) {
         if (told.event !== 'links' || field(told, 'condition') === 'failing') continue;
@@ -45,7 +47,7 @@ export function knowsWhoIsGone({ withinMs }: KnowsWhoIsGoneOptions): Checker {
         if (wrong === undefined) continue;
         const forMs = Math.round((told.time - wrong.goneNs) / 1e6);
         return fail(`${told.node} says that it is linked to ${wrong.node}, which has been gone for ${forMs} ms`, [
-          { ...wrong.deed },
+          { ...wrong.faultEvent },
           { ...told },
         ]);
       }
@@ -55,7 +57,7 @@ export function knowsWhoIsGone({ withinMs }: KnowsWhoIsGoneOptions): Checker {
 }
 
 const linkedTo = (told: NodeEvent): readonly unknown[] => (field(told, 'to') ?? []) as readonly unknown[];
-const nodeOf = ({ value }: DeedEvent): unknown => (value as { readonly node?: unknown } | null)?.node;
+const nodeOf = ({ value }: FaultEvent): unknown => (value as { readonly node?: unknown } | null)?.node;
 
 /** After these a node that says that it is well has no reason to be late. */
 const noExcuses: ReadonlySet<string> = new Set([
@@ -69,25 +71,28 @@ const noExcuses: ReadonlySet<string> = new Set([
 /** Under these a node hears of everything late, however long ago they began. */
 const holdingUp = ['pause', 'slow', 'slow-disk'];
 
-const isHeldUp = (deeds: readonly DeedEvent[], node: string, atNs: number): boolean =>
+const isHeldUp = (faultEvents: readonly FaultEvent[], node: string, atNs: number): boolean =>
   holdingUp.some(
     (fault) =>
-      deeds.findLast((deed) => deed.f === fault && deed.time <= atNs && nodesOf(deed).includes(node))?.phase ===
-      'proved',
+      faultEvents.findLast(
+        (faultEvent) => faultEvent.f === fault && faultEvent.time <= atNs && nodesOf(faultEvent).includes(node),
+      )?.phase === 'proved',
   );
 
 interface Gone {
   readonly node: unknown;
-  readonly deed: DeedEvent;
+  readonly faultEvent: FaultEvent;
   readonly goneNs: number;
   readonly backNs: number;
 }
 
 function livesOf({ events }: History): readonly Gone[] {
   const started = events.filter(isNodeEvent).filter(({ event }) => event === 'started');
-  return events.filter(isDeed).flatMap((deed): readonly Gone[] => {
-    if (deed.f !== 'processes.kill' && deed.f !== 'processes.terminate') return [];
-    const back = started.find(({ node, index }) => index > deed.index && node === nodeOf(deed));
-    return [{ node: nodeOf(deed), deed, goneNs: deed.time, backNs: back?.time ?? Number.POSITIVE_INFINITY }];
+  return events.filter(isFaultEvent).flatMap((faultEvent): readonly Gone[] => {
+    if (faultEvent.f !== 'processes.kill' && faultEvent.f !== 'processes.terminate') return [];
+    const back = started.find(({ node, index }) => index > faultEvent.index && node === nodeOf(faultEvent));
+    return [
+      { node: nodeOf(faultEvent), faultEvent, goneNs: faultEvent.time, backNs: back?.time ?? Number.POSITIVE_INFINITY },
+    ];
   });
 }

@@ -1,4 +1,4 @@
-import { type At, deed, historyAt, said } from '@qflow/testkit';
+import { type At, faultEvent, historyAt, said } from '@qflow/testkit';
 import { expect, test } from 'vitest';
 import { noticesDeadPeers } from './notices-dead-peers.ts';
 
@@ -10,8 +10,8 @@ const up: At[] = [
   [100, said('n1', 'peer-connected', { peer: 1 })],
   [100, said('n2', 'peer-connected', { peer: 0 })],
 ];
-const stalled: At = [1_000, deed('links.stall', 'invoked', { rule: 'rule-1', links })];
-const freed: At = [6_000, deed('links.remove', 'invoked', { rule: 'rule-1', links })];
+const stalled: At = [1_000, faultEvent('links.stall', 'invoked', { rule: 'rule-1', links })];
+const freed: At = [6_000, faultEvent('links.remove', 'invoked', { rule: 'rule-1', links })];
 const lost = (atMs: number, node: string, peer: number): At => [atMs, said(node, 'peer-disconnected', { peer })];
 /** What a node says that is awake. */
 const awake = (node: string, everyMs = 100): At[] =>
@@ -71,7 +71,7 @@ test('leaves out a node that was dead when the link fell silent', () => {
 });
 
 test('leaves out a node to which something else was done meanwhile', () => {
-  const killed: At = [2_000, deed('processes.kill', 'invoked', { node: 'n1' })];
+  const killed: At = [2_000, faultEvent('processes.kill', 'invoked', { node: 'n1' })];
   const history = historyAt(...up, stalled, killed, ...awake('n1'), lost(3_700, 'n2', 0), freed);
 
   expect(check.check(history)).toMatchObject({ verdict: 'pass', measured: [{ node: 'n2' }] });

@@ -1,11 +1,11 @@
 import {
   type Checker,
-  type DeedEvent,
   type Evidence,
+  type FaultEvent,
   fail,
   type History,
   inconclusive,
-  isDeed,
+  isFaultEvent,
   isNodeEvent,
   type NodeEvent,
   pass,
@@ -21,7 +21,7 @@ export interface NoticesDeadPeersOptions {
 const awakeMs = 250;
 
 /**
- * Time counts only while an end is heard of, so that a busy machine decides nothing. Reads the deeds `links.stall` and
+ * Time counts only while an end is heard of, so that a busy machine decides nothing. Reads the fault events `links.stall` and
  * `links.remove`, and node events `peer-connected` and `peer-disconnected` `{peer}`, the index of a node.
  */
 export function noticesDeadPeers({ withinMs }: NoticesDeadPeersOptions): Checker {
@@ -63,25 +63,25 @@ export function noticesDeadPeers({ withinMs }: NoticesDeadPeersOptions): Checker
 interface SilentEnd {
   readonly node: string;
   readonly peer: string;
-  readonly stall: DeedEvent;
+  readonly stall: FaultEvent;
   readonly untilNs: number;
 }
 
 /** Each end of each link that was stalled, unless something else was done to that node meanwhile. */
 function silentEnds({ events }: History): readonly SilentEnd[] {
-  const deeds = events.filter(isDeed).filter(({ phase }) => phase === 'invoked');
-  return deeds
+  const faultEvents = events.filter(isFaultEvent).filter(({ phase }) => phase === 'invoked');
+  return faultEvents
     .filter(({ f }) => f === 'links.stall')
     .flatMap((stall) => {
       const { rule, links } = stall.value as {
         readonly rule: string;
         readonly links: readonly { readonly from: string; readonly to: string }[];
       };
-      const removed = deeds.find(({ f, index, value }) => {
+      const removed = faultEvents.find(({ f, index, value }) => {
         return f === 'links.remove' && index > stall.index && partOf(value, 'rule') === rule;
       });
       const untilNs = removed?.time ?? events.at(-1)?.time ?? stall.time;
-      const others = deeds
+      const others = faultEvents
         .filter(({ time }) => time > stall.time && time < untilNs)
         .map(({ value }) => partOf(value, 'node'));
       const ends = new Map(

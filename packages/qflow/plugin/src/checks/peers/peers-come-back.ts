@@ -1,5 +1,5 @@
-import { type Checker, type Evidence, fail, inconclusive, isDeed, pass } from '@qflow/checkers';
-import { deedWindows } from '@qflow/core';
+import { type Checker, type Evidence, fail, inconclusive, isFaultEvent, pass } from '@qflow/checkers';
+import { injectionWindows } from '@qflow/core';
 import { linkedPeers } from './linked-peers.ts';
 
 export interface PeersComeBackOptions {
@@ -9,11 +9,11 @@ export interface PeersComeBackOptions {
   readonly under?: keyof typeof undoneBy;
 }
 
-/** The deeds that undo each fault. */
+/** The fault events that undo each fault. */
 const undoneBy = { 'hold-connections': 'resources.let-go', strangers: 'byzantine.strangers-gone' } as const;
 
 /**
- * Reads the deeds of the fault (proved) and of its undo, `links.reset` and `links.remove`, and what the node says of its links:
+ * Reads the fault events of the fault (proved) and of its undo, `links.reset` and `links.remove`, and what the node says of its links:
  * `peer-connected` and `peer-disconnected` with `{peer}`.
  */
 export function peersComeBack({ withinMs, under = 'hold-connections' }: PeersComeBackOptions): Checker {
@@ -26,10 +26,10 @@ export function peersComeBack({ withinMs, under = 'hold-connections' }: PeersCom
 
     check(history) {
       const judged: Evidence[] = [];
-      const deeds = history.events.filter(isDeed).filter(({ phase }) => phase === 'invoked');
-      for (const { node, fromNs, toNs } of deedWindows(history, under, undoneBy[under])) {
-        const reset = deeds.find(({ f, time }) => f === 'links.reset' && time > fromNs && time < toNs);
-        const whole = deeds.find(({ f, time }) => f === 'links.remove' && time > (reset?.time ?? toNs));
+      const faultEvents = history.events.filter(isFaultEvent).filter(({ phase }) => phase === 'invoked');
+      for (const { node, fromNs, toNs } of injectionWindows(history, under, undoneBy[under])) {
+        const reset = faultEvents.find(({ f, time }) => f === 'links.reset' && time > fromNs && time < toNs);
+        const whole = faultEvents.find(({ f, time }) => f === 'links.remove' && time > (reset?.time ?? toNs));
         if (reset === undefined || whole === undefined || whole.time + withinMs * 1e6 > toNs) continue;
         const before = linkedPeers(history, node, reset.time);
         const after = linkedPeers(history, node, whole.time + withinMs * 1e6);

@@ -1,4 +1,4 @@
-import { type Checker, fail, inconclusive, isDeed, isNodeEvent, type NodeEvent, pass } from '@qflow/checkers';
+import { type Checker, fail, inconclusive, isFaultEvent, isNodeEvent, type NodeEvent, pass } from '@qflow/checkers';
 import { field } from '../field.ts';
 
 /** A node that lets so many pass in a row, which others wrote, has stopped writing them. */
@@ -19,7 +19,7 @@ interface Disk {
 
 /**
  * Reads node events `started`, `finalized`, `epoch-begun`, `snapshot-begun`, `snapshot-taken` and `snapshot-failed` with `{height}`,
- * and the deeds.
+ * and the fault events.
  */
 export function disksKeepPace(): Checker {
   return {
@@ -34,7 +34,7 @@ export function disksKeepPace(): Checker {
       const due = new Set(said.filter(({ event }) => event === 'snapshot-taken').map(heightOf));
       const disks = new Map<unknown, Disk>();
       for (const event of events) {
-        if (isDeed(event)) {
+        if (isFaultEvent(event)) {
           const { node } = (event.value ?? {}) as { readonly node?: unknown };
           // It may have stood still until now.
           disks.set(node, { written: spoiling.has(event.f) ? [] : (disks.get(node)?.written ?? []), passed: [] });

@@ -2,7 +2,7 @@ import {
   type Checker,
   fail,
   inconclusive,
-  isDeed,
+  isFaultEvent,
   isNodeEvent,
   linesOf,
   type NodeEvent,
@@ -18,7 +18,7 @@ const spoiling: ReadonlySet<string> = new Set(['disks.wipe', 'damage-blocks', 'b
 const isScarce = (copies: NodeEvent): boolean =>
   (field(copies, 'at') as readonly string[]).length < Math.ceil(Number(field(copies, 'of')) / 3);
 
-/** Reads operations `keep`, `pin`, `unpin` and `fetch`, node events `block-damaged`, `copies` and `started`, and the deeds. */
+/** Reads operations `keep`, `pin`, `unpin` and `fetch`, node events `block-damaged`, `copies` and `started`, and the fault events. */
 export function keepsSoundBlocks(): Checker {
   return {
     name: 'keeps-sound-blocks',
@@ -27,7 +27,7 @@ export function keepsSoundBlocks(): Checker {
     category: 'safety',
 
     check(history) {
-      const untilIndex = history.events.find((one) => isDeed(one) && spoiling.has(one.f))?.index ?? Infinity;
+      const untilIndex = history.events.find((one) => isFaultEvent(one) && spoiling.has(one.f))?.index ?? Infinity;
       const said = history.events.filter(isNodeEvent);
       // Whoever starts again may find a file that it had not written to its end.
       const isFirstLife = ({ node, index }: NodeEvent): boolean =>

@@ -1,7 +1,7 @@
-import { type Checker, type DeedEvent, fail, inconclusive, isDeed, isNodeEvent, pass } from '@qflow/checkers';
+import { type Checker, type FaultEvent, fail, inconclusive, isFaultEvent, isNodeEvent, pass } from '@qflow/checkers';
 
 /**
- * What it had acknowledged may be gone. Reads the deeds `disks.flip`, `disks.wipe` and `processes.restart` (a start
+ * What it had acknowledged may be gone. Reads the fault events `disks.flip`, `disks.wipe` and `processes.restart` (a start
  * that succeeded) with `{node}`, and the node events `log-set-aside`, `started`, `finalized` and `vote`.
  */
 export function neverUsesDamage(): Checker {
@@ -13,12 +13,12 @@ export function neverUsesDamage(): Checker {
     reads: ['log-set-aside', 'started', 'finalized', 'vote'],
 
     check({ events }) {
-      const damaged = new Map<unknown, DeedEvent>();
-      const started = new Map<unknown, DeedEvent>();
+      const damaged = new Map<unknown, FaultEvent>();
+      const started = new Map<unknown, FaultEvent>();
       let flips = 0;
 
       for (const event of [...events].sort((one, other) => one.time - other.time)) {
-        if (isDeed(event)) {
+        if (isFaultEvent(event)) {
           const node = nodeOf(event);
           if (event.f === 'disks.flip') {
             flips += 1;
@@ -45,5 +45,5 @@ export function neverUsesDamage(): Checker {
   };
 }
 
-const nodeOf = ({ value }: DeedEvent): unknown =>
+const nodeOf = ({ value }: FaultEvent): unknown =>
   typeof value === 'object' && value !== null && 'node' in value ? value.node : undefined;

@@ -1,16 +1,16 @@
 import {
   type Checker,
-  type DeedEvent,
+  type FaultEvent,
   fail,
   inconclusive,
-  isDeed,
+  isFaultEvent,
   isNodeEvent,
   type NodeEvent,
   pass,
 } from '@qflow/checkers';
 
 /**
- * To give a sync up and to say so is no fault: its peers may have dropped that snapshot. Reads the deed `disks.wipe`
+ * To give a sync up and to say so is no fault: its peers may have dropped that snapshot. Reads the fault event `disks.wipe`
  * and the node events `started` `{height}`, `sync-started` `{height}`, `chunk` `{index}`, `sync-resumed` `{height, have}`,
  * `sync-abandoned` and `sync-finished`.
  */
@@ -27,7 +27,7 @@ export function resumesSync(): Checker {
       let finished = 0;
 
       for (const event of events) {
-        if (isDeed(event) && event.f === 'disks.wipe') open.delete(nodeOf(event));
+        if (isFaultEvent(event) && event.f === 'disks.wipe') open.delete(nodeOf(event));
         if (!isNodeEvent(event) || !event.honest) continue;
         const before = open.get(event.node);
         switch (event.event) {
@@ -78,7 +78,7 @@ interface Open {
 
 const evidence = ({ last }: Open, event: NodeEvent) => [{ ...last }, { ...event }];
 
-function fieldOf({ value }: DeedEvent | NodeEvent, name: string): unknown {
+function fieldOf({ value }: FaultEvent | NodeEvent, name: string): unknown {
   return typeof value === 'object' && value !== null && name in value
     ? (value as Readonly<Record<string, unknown>>)[name]
     : undefined;
@@ -86,4 +86,4 @@ function fieldOf({ value }: DeedEvent | NodeEvent, name: string): unknown {
 
 const numberOf = (event: NodeEvent, name: string): number => Number(fieldOf(event, name) ?? 0);
 const heightOf = (event: NodeEvent): number | undefined => fieldOf(event, 'height') as number | undefined;
-const nodeOf = (event: DeedEvent): string => String(fieldOf(event, 'node'));
+const nodeOf = (event: FaultEvent): string => String(fieldOf(event, 'node'));

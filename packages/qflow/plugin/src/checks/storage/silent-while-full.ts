@@ -1,17 +1,17 @@
 import {
   type Checker,
-  type DeedEvent,
+  type FaultEvent,
   fail,
   type History,
   inconclusive,
-  isDeed,
+  isFaultEvent,
   isNodeEvent,
   type NodeEvent,
   operations,
   pass,
   type Verdict,
 } from '@qflow/checkers';
-import { type DeedWindow, deedWindows, injectedNs, isWithin } from '@qflow/core';
+import { type InjectionWindow, injectedNs, injectionWindows, isWithin } from '@qflow/core';
 import { field } from '../field.ts';
 
 /** What a node says only of what it has stored. */
@@ -23,7 +23,7 @@ export interface SilentWhileFullOptions {
 }
 
 /**
- * Reads the deeds `full-disk` (proved, with `{evidence: {says}}`), `disks.free`, `processes.kill` and `processes.terminate`, the node
+ * Reads the fault events `full-disk` (proved, with `{evidence: {says}}`), `disks.free`, `processes.kill` and `processes.terminate`, the node
  * events `vote`, `proposed` and `storage-failed`, and which node answered what was asked for meanwhile.
  */
 export function silentWhileFull({ isBusy = true }: SilentWhileFullOptions = {}): Checker {
@@ -36,9 +36,13 @@ export function silentWhileFull({ isBusy = true }: SilentWhileFullOptions = {}):
 
     check(history) {
       // A node refuses its own writes, so that the harm ends with its process.
-      const windows = deedWindows(history, 'full-disk', 'disks.free', 'processes.kill', 'processes.terminate').filter(
-        refusesAllWrites,
-      );
+      const windows = injectionWindows(
+        history,
+        'full-disk',
+        'disks.free',
+        'processes.kill',
+        'processes.terminate',
+      ).filter(refusesAllWrites);
       const broken = windows.flatMap((window) => brokenIn(history, window, isBusy) ?? []);
       if (broken[0] !== undefined) return broken[0];
       return windows.length > 0
@@ -49,17 +53,19 @@ export function silentWhileFull({ isBusy = true }: SilentWhileFullOptions = {}):
 }
 
 /** A FUSE disk, whose evidence is `hits`, still takes writes within a used page. With `reboot` it is free again before the proof. */
-function refusesAllWrites({ proved }: DeedWindow): boolean {
+function refusesAllWrites({ proved }: InjectionWindow): boolean {
   return (proved.value as { readonly evidence?: { readonly hits?: unknown } } | null)?.evidence?.hits === undefined;
 }
 
-function brokenIn(history: History, window: DeedWindow, isBusy: boolean): Verdict | null {
+function brokenIn(history: History, window: InjectionWindow, isBusy: boolean): Verdict | null {
   const { node, proved } = window;
   const said = history.events.filter(isNodeEvent).filter((event) => event.node === node);
-  const resumed = history.events.filter(isDeed).filter((deed) => deed.f === 'processes.resume' && isOn(deed, node));
+  const resumed = history.events
+    .filter(isFaultEvent)
+    .filter((faultEvent) => faultEvent.f === 'processes.resume' && isOn(faultEvent, node));
   // It was stopped in the middle of a turn, and had written that down before its disk was full.
   const isRest = ({ time }: NodeEvent): boolean =>
-    resumed.some((deed) => deed.time <= time && time < deed.time + atOnceNs);
+    resumed.some((faultEvent) => faultEvent.time <= time && time < faultEvent.time + atOnceNs);
   const promised = said.find((event) => promises.has(event.event) && isWithin(window, event) && !isRest(event));
   if (promised !== undefined) {
     return fail(`${node} said "${promised.event}" while its disk was full`, [{ ...proved }, { ...promised }]);
@@ -95,12 +101,12 @@ function brokenIn(history: History, window: DeedWindow, isBusy: boolean): Verdic
 }
 
 const atOnceNs = 1e6;
-const isOn = ({ value }: DeedEvent, node: string): boolean => (value as { readonly node?: unknown }).node === node;
+const isOn = ({ value }: FaultEvent, node: string): boolean => (value as { readonly node?: unknown }).node === node;
 
 /** Other logs may be full without it: how a node is depends on the one that its votes are in. */
 const isOfLedger = (event: NodeEvent): boolean => event.event === 'storage-failed' && field(event, 'log') === undefined;
 
-function conditionOf({ node, proved }: DeedWindow): unknown {
+function conditionOf({ node, proved }: InjectionWindow): unknown {
   type Value = { readonly evidence?: { readonly says?: Readonly<Record<string, unknown>> } } | null;
   return (proved.value as Value)?.evidence?.says?.[node] ?? null;
 }

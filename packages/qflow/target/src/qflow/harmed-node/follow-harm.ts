@@ -10,7 +10,7 @@ export const harmFilesIn = (directory: string) => ({
 });
 
 /** One way in which a node harms itself. */
-export interface Deed {
+export interface Injector {
   /** From now on it does so; null: no longer. */
   set(level: never): void;
   /** What has come of it. */
@@ -18,7 +18,7 @@ export interface Deed {
 }
 
 /** `links`: rules on the messages that it sends. */
-export type Deeds = Readonly<Partial<Record<Capability | 'links', Deed>>>;
+export type Injectors = Readonly<Partial<Record<Capability | 'links', Injector>>>;
 
 export interface FollowedHarm {
   /** Does what the file says now. Cheap where there is none. */
@@ -28,8 +28,8 @@ export interface FollowedHarm {
 }
 
 /** Does what a file says, as far as it is known how. Whoever writes the file puts the whole of it in its place at once. */
-export function followHarm(path: string, deeds: Deeds): FollowedHarm {
-  const ways = deeds as Readonly<Record<string, Deed | undefined>>;
+export function followHarm(path: string, injectors: Injectors): FollowedHarm {
+  const ways = injectors as Readonly<Record<string, Injector | undefined>>;
   let known = '{}';
   let done: HarmFile = {};
 

@@ -32,7 +32,7 @@ function opened(files: Files = realFiles) {
     log.sync();
   };
   const tell = (harm: 'disks.slow' | 'disks.fill', level: object | null): void => {
-    next = () => disk.deeds[harm]!.set(level as never);
+    next = () => disk.injectors[harm]!.set(level as never);
   };
   return { log, store, tell };
 }

@@ -1,9 +1,9 @@
 import { type Files, realFiles, type SyncMeanwhile } from '@qflow/engine-host';
-import type { Deeds } from './follow-harm.ts';
+import type { Injectors } from './follow-harm.ts';
 
 export interface HarmedFiles {
   readonly files: Files;
-  readonly deeds: Deeds;
+  readonly injectors: Injectors;
 }
 
 /** So many syncs are written down once they are quick again, to show that. */
@@ -97,7 +97,7 @@ export function harmedFiles(read: () => void, syncsFile: string, files: Files = 
       fsyncSync: slowed(files.fsyncSync),
       writeSync: writeSync as Files['writeSync'],
     },
-    deeds: {
+    injectors: {
       'disks.slow': {
         set(level: { readonly syncMs: number } | null) {
           waitMs = level?.syncMs ?? 0;

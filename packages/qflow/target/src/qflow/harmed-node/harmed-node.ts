@@ -39,15 +39,15 @@ export function harmedNode(): Required<Pick<RunOptions, 'wrap' | 'serve' | 'admi
       const network = steeredNetwork(own.network, own.clock);
       const trace = armableTrace(own.trace, stoppingBehind(gate, network));
       const storage = fileStorage(configuration.dataDirectory, disk.files);
-      const { ports, deeds } = harmedPorts(gated({ ...own, network, storage, trace }, gate), {
+      const { ports, injectors } = harmedPorts(gated({ ...own, network, storage, trace }, gate), {
         ...configuration,
         address: { host: configuration.p2p.host, port: own.network.port },
         oldKeys: oldKeysFor(dirname(configuration.eventsFile)),
       });
       const clock = lyingClock(ports.clock);
       const harm = followHarm(harmFile, {
-        ...disk.deeds,
-        ...deeds,
+        ...disk.injectors,
+        ...injectors,
         'clocks.skew': { set: clock.skew },
         'trace.arm': { set: trace.arm },
         links: { set: network.rule, account: () => plain(network.count()) },
