@@ -74,9 +74,6 @@ const mayImport = {
   'chaos/search': ['chaos/checkers', 'chaos/core', 'chaos/report', 'chaos/environments', 'chaos/runner'],
   'chaos/serve': ['chaos/core', 'chaos/report', 'chaos/host', 'chaos/runner'],
   'chaos/command': [...belowRunner, 'chaos/runner', 'chaos/search', 'chaos/serve'],
-  'facades/chaos-core': ['facades/chaos'],
-  'facades/chaos': ['qflow/plugin', 'chaos/core'],
-  'facades/own-systems': ['chaos/systems', 'chaos/compose'],
   'qflow/target': [
     'qflow/plugin',
     'world/ports',
@@ -108,7 +105,7 @@ const pureLibraries = {
   'qflow/sandbox': [],
   'qflow/engine': ['yaml', 'yjs', 'multiformats'],
   'chaos/checkers': [],
-  'chaos/core': ['zod', 'fastest-levenshtein'],
+  'chaos/core': ['zod', 'fastest-levenshtein', 'd3-array', 'es-toolkit'],
   'qflow/plugin': ['zod'],
   'chaos/suites': [],
 };
@@ -164,7 +161,6 @@ export const floors = {
     ['model'],
     // A plan is pure: it stands below all that starts a process or sends a request.
     ['plan'],
-    ['legacy'],
     ['engine'],
     ['entries'],
     ['origins'],
@@ -268,13 +264,6 @@ export default {
       comment: 'a library behind a port does not cross it',
       from: { path: '^packages/', pathNot: ['^packages/qflow/node/', ...forTests] },
       to: { path: library(hostLibraries) },
-    },
-    {
-      name: 'nothing-imports-a-facade',
-      severity: 'error',
-      comment: 'it exports old names for programs of others; inside, each thing is imported from where it lives',
-      from: { path: '^packages/', pathNot: '^packages/facades/' },
-      to: { path: '^packages/facades/' },
     },
     {
       name: 'what-ships-harms-nothing',

@@ -123,9 +123,6 @@ const breaches: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'border-of-qflow-target': { 'qflow/target/src/breach.ts': "export * from '@qflow/environments';" },
   'border-of-chaos-suites': { 'chaos/suites/src/breach.ts': "export * from '@qflow/environments';" },
   'border-of-chaos-report': { 'chaos/report/src/breach.ts': "export * from '@qflow/checkers';" },
-  'border-of-facades-chaos': { 'facades/chaos/src/breach.ts': "export * from '@qflow/report';" },
-  'border-of-facades-chaos-core': { 'facades/chaos-core/src/breach.ts': "export * from '@qflow/report';" },
-  'border-of-facades-own-systems': { 'facades/own-systems/src/breach.ts': "export * from '@qflow/report';" },
   'border-of-chaos-host': { 'chaos/host/src/breach.ts': "export * from '@qflow/environments';" },
   'border-of-chaos-kubernetes': { 'chaos/kubernetes/src/breach.ts': "export * from '@qflow/compose';" },
   'border-of-chaos-compose': { 'chaos/compose/src/breach.ts': "export * from '@qflow/runner';" },
@@ -162,7 +159,6 @@ const breaches: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   'packages-meet-by-name': { 'chaos/core/src/path.ts': "export * from '../../checkers/src/index.ts';" },
   'host-libraries-at-the-host': { 'qflow/target/src/wire.ts': "export * from 'libp2p';" },
-  'nothing-imports-a-facade': { 'chaos/core/src/old.test.ts': "export * from '@qflow/chaos';" },
   'what-ships-harms-nothing': {
     'qflow/node/src/main.ts': "export * from './command.ts';",
     'qflow/node/src/command.ts': "export * from '@qflow/targets';",

@@ -1,6 +1,6 @@
 import type { TracedCall } from '@qflow/core';
+import { groupsOf } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
-import { groupsOf } from '../effects/facts.ts';
 import type { Point } from '../trace/point.ts';
 
 /** The way in which a request uses a pool. */

@@ -1,3 +1,4 @@
+import { groupsOf } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
 import {
   factOf,
@@ -9,7 +10,7 @@ import {
   mismatchOf,
   subjectsOf,
 } from '../effects/compare.ts';
-import { type Fact, groupsOf } from '../effects/facts.ts';
+import type { Fact } from '../effects/facts.ts';
 import { allPairsIn, type Excuse, type Graded, isQueried } from '../effects/grader.ts';
 import { isError } from '../effects/status.ts';
 

@@ -1,4 +1,5 @@
 import type { CallProtocol } from '@qflow/core';
+import { groupsOf } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
 import { KEYLESS, type RowTraits } from '@qflow/protocols/readers';
 import type { Change, ForeignKey } from '../state/stores.ts';
@@ -191,14 +192,4 @@ export function sharedFactsOf(facts: readonly Fact[]): readonly Fact[] {
 export function factOfRead(subject: string, { meaning, code, body }: Status & { body: unknown }, names: Names): Fact {
   const fields = new Map([[STATUS, [String(code)]], ...(meaning === 'ok' ? fieldsOf(body, names) : [])]);
   return { kind: 'read', subject, owner: '', status: { meaning, code }, fields };
-}
-
-export function groupsOf<Item>(items: readonly Item[], keyOf: (item: Item) => string): readonly Item[][] {
-  const groups = new Map<string, Item[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    if (!groups.has(key)) groups.set(key, []);
-    groups.get(key)!.push(item);
-  }
-  return [...groups.values()];
 }

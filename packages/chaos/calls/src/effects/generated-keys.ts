@@ -1,4 +1,5 @@
-import { type Fact, groupsOf, nameOfFact, STEP } from './facts.ts';
+import { groupsOf } from '@qflow/core';
+import { type Fact, nameOfFact, STEP } from './facts.ts';
 import type { Fields } from './fields.ts';
 
 const key = new RegExp(`[^.[\\]${STEP}]+`, 'g');

@@ -1,4 +1,5 @@
-import { type Fact, groupsOf, nameOfFact, STATUS, STEP } from './facts.ts';
+import { groupsOf } from '@qflow/core';
+import { type Fact, nameOfFact, STATUS, STEP } from './facts.ts';
 import { labelsIn } from './fields.ts';
 import { spelt } from './generated.ts';
 import { GeneratedKeys } from './generated-keys.ts';

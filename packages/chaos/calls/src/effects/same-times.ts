@@ -1,6 +1,6 @@
+import { groupsOf } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
 import type { Point } from '../trace/point.ts';
-import { groupsOf } from './facts.ts';
 import type { Line } from './masks.ts';
 
 // Two stamps or expiries may be equal by chance, so `sharedBy` leaves times out. But those follow the clock, and lie no further apart

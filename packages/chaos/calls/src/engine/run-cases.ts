@@ -1,4 +1,4 @@
-import { type CaseResult, caseEvents, wasInjected } from '@qflow/core';
+import { type CaseResult, caseEvents, groupsOf, wasInjected } from '@qflow/core';
 import type { Attempt, Case } from '../cases/case.ts';
 import { UNANSWERED_EVENT } from '../cases/checks.ts';
 import type { Context } from '../cases/context.ts';
@@ -6,7 +6,6 @@ import { Findings, sightingOf } from '../cases/findings/findings.ts';
 import { pairingOf } from '../cases/findings/sighting.ts';
 import { isFailure } from '../cases/policy.ts';
 import { type Subject, titleOf } from '../cases/subject.ts';
-import { groupsOf } from '../effects/facts.ts';
 import { NO_TIME } from '../harness/case-log.ts';
 import type { Instruments } from '../harness/instruments.ts';
 import { Unanswered } from '../harness/outside-calls.ts';

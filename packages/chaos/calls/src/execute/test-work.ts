@@ -1,5 +1,5 @@
+import { groupsOf } from '@qflow/core';
 import type { Subject } from '../cases/subject.ts';
-import { groupsOf } from '../effects/facts.ts';
 import type { Instruments } from '../harness/instruments.ts';
 import type { Suite } from '../kinds/kind.ts';
 import type { Exchange } from '../model/exchange.ts';

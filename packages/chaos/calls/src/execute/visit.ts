@@ -1,4 +1,4 @@
-import { groupsOf } from '../effects/facts.ts';
+import { groupsOf } from '@qflow/core';
 import type { Observation } from '../model/observation.ts';
 
 /** The last visits of a round are offered to every worker, so many for each. The first to come takes one, so all end together. */

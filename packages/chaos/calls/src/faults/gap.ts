@@ -1,5 +1,6 @@
+import { groupsOf } from '@qflow/core';
 import { factOf, isStored, type LinePair, mismatchOf, pairsIn, pathsThatDiffer } from '../effects/compare.ts';
-import { groupsOf, isIdColumn, ONCE, STATUS, STEP } from '../effects/facts.ts';
+import { isIdColumn, ONCE, STATUS, STEP } from '../effects/facts.ts';
 import { spelt } from '../effects/generated.ts';
 import type { Graded } from '../effects/grader.ts';
 import type { Line } from '../effects/masks.ts';

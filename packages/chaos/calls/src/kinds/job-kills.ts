@@ -1,5 +1,5 @@
+import { groupsOf } from '@qflow/core';
 import { nameOfCall } from '../cases/case-id.ts';
-import { groupsOf } from '../effects/facts.ts';
 import { modelOf } from '../faults/model.ts';
 import { isJob } from '../harness/profile.ts';
 import { hasData } from '../trace/point.ts';

@@ -1,7 +1,7 @@
+import { groupsOf } from '@qflow/core';
 import type { Alarm } from '../cases/alarm.ts';
 import type { Attempt } from '../cases/case.ts';
 import type { Context } from '../cases/context.ts';
-import { groupsOf } from '../effects/facts.ts';
 import { watchConsumers } from '../faults/consumers.ts';
 import { SERIES } from '../faults/plan.ts';
 import type { Execution } from '../harness/execution.ts';

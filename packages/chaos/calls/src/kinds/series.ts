@@ -1,8 +1,8 @@
+import { groupsOf } from '@qflow/core';
 import type { Attempt } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import type { Context } from '../cases/context.ts';
 import { caseRequest, requestOf } from '../cases/request.ts';
-import { groupsOf } from '../effects/facts.ts';
 import { describeFault, inject, LANES, stepsOfRequest } from '../faults/inject.ts';
 import { faultCase, type Model, modelOf } from '../faults/model.ts';
 import { SERIES } from '../faults/plan.ts';

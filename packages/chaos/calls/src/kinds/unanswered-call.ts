@@ -1,9 +1,9 @@
+import { groupsOf } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
 import type { Attempt } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import type { Context } from '../cases/context.ts';
 import { requestOf } from '../cases/request.ts';
-import { groupsOf } from '../effects/facts.ts';
 import { holdBeside, nextRequest, someRead } from '../faults/stall.ts';
 import { NotServed } from '../harness/entry.ts';
 import { callsOf, entryIn } from '../harness/sampler.ts';

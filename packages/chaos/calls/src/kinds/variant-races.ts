@@ -1,6 +1,7 @@
+import { groupsOf } from '@qflow/core';
 import type { Context } from '../cases/context.ts';
 import type { Pair } from '../cases/subject.ts';
-import { type Fact, groupsOf, nameOfFact, STEP } from '../effects/facts.ts';
+import { type Fact, nameOfFact, STEP } from '../effects/facts.ts';
 import { alone } from '../harness/entry.ts';
 import { isJob } from '../harness/profile.ts';
 import { callsOf, entryIn } from '../harness/sampler.ts';

@@ -1,6 +1,6 @@
+import { groupsOf } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
 import { reportsError } from '@qflow/systems';
-import { groupsOf } from '../effects/facts.ts';
 import { type HttpResponse, jsonIn } from '../recording/message.ts';
 import type { Checkpoint } from '../rewind/timeline.ts';
 import type { Change, Gap } from '../state/stores.ts';

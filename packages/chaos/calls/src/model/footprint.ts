@@ -1,4 +1,5 @@
-import { groupsOf, isIdColumn } from '../effects/facts.ts';
+import { groupsOf } from '@qflow/core';
+import { isIdColumn } from '../effects/facts.ts';
 import type { Change } from '../state/stores.ts';
 import { type Point, plainTable } from '../trace/point.ts';
 import { cellsOf, distinctRows, type Found, isSameRow, type Row, type Rows } from './rows.ts';

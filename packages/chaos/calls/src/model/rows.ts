@@ -1,4 +1,4 @@
-import { groupsOf } from '../effects/facts.ts';
+import { groupsOf } from '@qflow/core';
 import { jsonIn } from '../recording/message.ts';
 import type { ForeignKey, Table } from '../state/stores.ts';
 import { plainTable } from '../trace/point.ts';

@@ -1,6 +1,6 @@
 import type { CoverageLine } from '@qflow/adapters';
+import { groupsOf } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
-import { groupsOf } from '../effects/facts.ts';
 import type { Instruments } from '../harness/instruments.ts';
 import type { Since } from '../harness/since.ts';
 import { covers, EndpointNames, isQuery, withoutIds } from '../model/endpoint-names.ts';

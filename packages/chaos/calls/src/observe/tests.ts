@@ -1,5 +1,4 @@
-import { caseEvents, type ProgramExit, type TestsResult } from '@qflow/core';
-import { groupsOf } from '../effects/facts.ts';
+import { caseEvents, groupsOf, type ProgramExit, type TestsResult } from '@qflow/core';
 import type { Since } from '../harness/since.ts';
 import { lacksResponse } from '../model/invocation.ts';
 import { hasSucceeded, type Observation } from '../model/observation.ts';

@@ -1,4 +1,4 @@
-import { groupsOf } from '../effects/facts.ts';
+import { groupsOf } from '@qflow/core';
 import type { Exchange } from '../model/exchange.ts';
 import { conditionWordsOf } from '../model/footprint.ts';
 import { isSameRow, type Row } from '../model/rows.ts';

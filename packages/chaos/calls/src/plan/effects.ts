@@ -1,5 +1,6 @@
+import { groupsOf } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
-import { groupsOf, isIdColumn, withKeylessUpdates } from '../effects/facts.ts';
+import { isIdColumn, withKeylessUpdates } from '../effects/facts.ts';
 import { spelt, Times, withTokens } from '../effects/generated.ts';
 import { columnName, tableOf } from '../effects/names.ts';
 import type { Written } from '../harness/entry.ts';

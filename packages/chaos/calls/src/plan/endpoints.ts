@@ -1,4 +1,4 @@
-import { groupsOf } from '../effects/facts.ts';
+import { groupsOf } from '@qflow/core';
 import type { Exchange, Write } from '../model/exchange.ts';
 import { isSuccess } from '../model/exchange.ts';
 import { mayOnlyQuery } from '../model/invocation.ts';

@@ -1,4 +1,4 @@
-import { groupsOf } from '../effects/facts.ts';
+import { groupsOf } from '@qflow/core';
 import { hasSucceeded, type Observation, type Statements } from '../model/observation.ts';
 
 const writes = (one: Observation): boolean => hasSucceeded(one) && one.statements.summary !== '';

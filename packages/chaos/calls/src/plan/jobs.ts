@@ -1,4 +1,4 @@
-import { groupsOf } from '../effects/facts.ts';
+import { groupsOf } from '@qflow/core';
 import type { Exchange, Write } from '../model/exchange.ts';
 import { type Loan, MOST_LOANS } from './loans.ts';
 import type { Pairing } from './partners.ts';

@@ -1,5 +1,6 @@
+import { groupsOf } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
-import { groupsOf, isIdColumn } from '../effects/facts.ts';
+import { isIdColumn } from '../effects/facts.ts';
 import { columnName, isNamedAmount, tableOf } from '../effects/names.ts';
 import { isStamp, type Noise } from '../effects/noise.ts';
 import type { Exchange } from '../model/exchange.ts';

@@ -1,6 +1,5 @@
-import { type KnownCoverage, KnownTraffic } from '@qflow/core';
+import { groupsOf, type KnownCoverage, KnownTraffic } from '@qflow/core';
 import { digestOf } from '../cases/case-id.ts';
-import { groupsOf } from '../effects/facts.ts';
 import { type Exchange, isSuccess } from '../model/exchange.ts';
 import { hasSucceeded, type Observation, type Probe, type Replays } from '../model/observation.ts';
 import type { Obstacle } from '../model/untested.ts';

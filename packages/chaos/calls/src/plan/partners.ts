@@ -1,4 +1,4 @@
-import { groupsOf } from '../effects/facts.ts';
+import { groupsOf } from '@qflow/core';
 import type { Exchange, Write } from '../model/exchange.ts';
 import type { Filter } from './filter.ts';
 import { type Loan, loansIn } from './loans.ts';

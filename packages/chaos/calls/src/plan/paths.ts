@@ -1,6 +1,6 @@
 import type { KnownTraffic } from '@qflow/core';
+import { groupsOf } from '@qflow/core';
 import { digestOf } from '../cases/case-id.ts';
-import { groupsOf } from '../effects/facts.ts';
 import type { Exchange, Write } from '../model/exchange.ts';
 import { matchesEndpoint } from '../recording/routes.ts';
 import type { Effects } from './effects.ts';

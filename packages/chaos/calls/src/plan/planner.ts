@@ -1,8 +1,8 @@
 import type { CaseResult, CaseSelection } from '@qflow/core';
+import { groupsOf } from '@qflow/core';
 import type { Budget } from '../cases/budget.ts';
 import type { CaseSpec } from '../cases/case.ts';
 import { identitiesOf } from '../cases/case-id.ts';
-import { groupsOf } from '../effects/facts.ts';
 import type { CaseLog } from '../harness/case-log.ts';
 import type { Ability, Kind, Suite } from '../kinds/kind.ts';
 

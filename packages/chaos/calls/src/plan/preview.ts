@@ -1,4 +1,4 @@
-import { groupsOf } from '../effects/facts.ts';
+import { groupsOf } from '@qflow/core';
 import type { Obstacle } from '../model/untested.ts';
 import { describeForecast, type Forecast, sumOf } from './forecast.ts';
 import { type Job, jobsOf } from './jobs.ts';

@@ -1,6 +1,6 @@
 import type { KnownTraffic } from '@qflow/core';
+import { groupsOf } from '@qflow/core';
 import { digestOf } from '../cases/case-id.ts';
-import { groupsOf } from '../effects/facts.ts';
 import { isDeletion } from '../model/endpoint-names.ts';
 import { hasSucceeded, type Observation, type Statements } from '../model/observation.ts';
 import { isAmong } from '../trace/point.ts';

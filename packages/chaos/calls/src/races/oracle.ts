@@ -1,3 +1,4 @@
+import { groupsOf } from '@qflow/core';
 import { type Alarm, compared, minorIn, type SecondSuccess, withEffect } from '../cases/alarm.ts';
 import {
   areEqual,
@@ -11,7 +12,7 @@ import {
   pathsThatDiffer,
   storedIn,
 } from '../effects/compare.ts';
-import { groupsOf, STATUS } from '../effects/facts.ts';
+import { STATUS } from '../effects/facts.ts';
 import { type Graded, type Grader, isQueried } from '../effects/grader.ts';
 import type { Line } from '../effects/masks.ts';
 import { isNamedAmount } from '../effects/names.ts';

@@ -1,4 +1,4 @@
-import { groupsOf } from '../effects/facts.ts';
+import { groupsOf } from '@qflow/core';
 import { withRetryJob } from '../entries/deliveries.ts';
 import { recordedEntry, sendRecorded } from '../entries/recorded.ts';
 import { redeliveryOf, routeOf } from '../entries/webhooks.ts';

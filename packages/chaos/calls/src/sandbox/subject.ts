@@ -1,5 +1,5 @@
+import { groupsOf } from '@qflow/core';
 import type { Pair, Sequel, Subject, TwoItems } from '../cases/subject.ts';
-import { groupsOf } from '../effects/facts.ts';
 import { alone, NotServed, type Read } from '../harness/entry.ts';
 import { callsOf } from '../harness/sampler.ts';
 import type { Outline } from '../kinds/kind.ts';

@@ -1,5 +1,5 @@
+import { groupsOf } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
-import { groupsOf } from '../effects/facts.ts';
 import { callsOf, type Reference, type Sampling } from '../harness/sampler.ts';
 import { untilTrapped } from '../harness/trapped.ts';
 import type { Change } from '../state/stores.ts';

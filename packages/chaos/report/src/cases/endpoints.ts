@@ -4,12 +4,12 @@ import {
   type EndpointResult,
   type ExperimentResult,
   findingsOf,
+  groupBy,
   hasVerdict,
   type PathResult,
   wasInjected,
 } from '@qflow/core';
 import { detailsOf } from '../details.ts';
-import { groupedBy } from '../grouped-by.ts';
 import { counted } from '../quantities.ts';
 
 const skipWords: Readonly<Record<string, string>> = {
@@ -52,7 +52,7 @@ const pathName = (endpoint: string, id: string): string => `${endpoint} (path ${
 export function endpointCounts(endpoints: readonly EndpointResult[]): string {
   const paths = endpoints.flatMap((one) => one.paths ?? []).length;
   const counts = [
-    ...groupedBy(endpoints, endpointWord).map(([word, { length }]) => `${length} ${word}`),
+    ...[...groupBy(endpoints, endpointWord)].map(([word, { length }]) => `${length} ${word}`),
     ...(paths > endpoints.length ? [`${paths} paths in all`] : []),
   ];
   return `${counted(endpoints.length, 'write endpoint')}: ${counts.join('; ')}`;
@@ -93,9 +93,9 @@ const gapTitle = (one: EndpointResult): string =>
 
 /** The endpoints and paths without a verdict that the user has not left out, by cause. @param most names for each cause */
 export function endpointGaps(endpoints: readonly EndpointResult[], most: number) {
-  return groupedBy(endpoints.flatMap(gapsOf), gapTitle).map(([title, all]) => {
+  return [...groupBy(endpoints.flatMap(gapsOf), gapTitle)].map(([title, all]) => {
     const { fix, outcome, cause, isKnown } = all[0]!;
-    const lines = groupedBy(all.slice(0, most), ({ why = '' }) => why).map(
+    const lines = [...groupBy(all.slice(0, most), ({ why = '' }) => why)].map(
       ([why, alike]) => `${alike.map(({ name }) => name).join(', ')}${why && `: ${why}`}`,
     );
     return {
@@ -140,8 +140,8 @@ export const endpointVerdicts = (detail: ExperimentResult): Record<string, 'pass
 
 /** One table of cases for each path, since two paths have rows of equal names. An experiment without endpoints has one. */
 export const caseTablesOf = ({ id, cases = [], endpoints = [] }: ExperimentResult) =>
-  groupedBy(cases, ({ endpoint = id }) => endpoint).flatMap(([name, all]) => {
-    const tables = groupedBy(all, ({ path = '' }) => path);
+  [...groupBy(cases, ({ endpoint = id }) => endpoint)].flatMap(([name, all]) => {
+    const tables = [...groupBy(all, ({ path = '' }) => path)];
     const hasSeveral = tables.length > 1 || (endpoints.find((one) => one.name === name)?.paths?.length ?? 0) > 1;
     return tables.map(([path, own]) => ({
       title: hasSeveral && path !== '' ? pathName(name, path) : name,

@@ -1,5 +1,5 @@
 import { CALL_PATH, HEADERS, WITHOUT_CLIENT } from '@qflow/adapters';
-import { groupsOf } from '../../effects/facts.ts';
+import { groupsOf } from '@qflow/core';
 import type { Naming } from '../../model/footprint.ts';
 import type { Probe } from '../../model/observation.ts';
 import { distinctRows, isSameRow, type Row, type Rows } from '../../model/rows.ts';

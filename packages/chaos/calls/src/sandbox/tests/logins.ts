@@ -1,7 +1,7 @@
 import { ADD_USER_PATH, HEADERS } from '@qflow/adapters';
 import type { Json } from '@qflow/checkers';
+import { groupsOf } from '@qflow/core';
 import { leavesOf } from '@qflow/systems';
-import { groupsOf } from '../../effects/facts.ts';
 import { isQuery } from '../../model/endpoint-names.ts';
 import { isSuccess } from '../../model/exchange.ts';
 import type { Probe } from '../../model/observation.ts';

@@ -1,4 +1,4 @@
-import { groupsOf } from '../../effects/facts.ts';
+import { groupsOf } from '@qflow/core';
 import type { Invocation } from '../../model/invocation.ts';
 import type { Probe } from '../../model/observation.ts';
 import { cellsOf } from '../../model/rows.ts';

@@ -1,6 +1,6 @@
+import { groupsOf } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
 import { whyUnguarded } from '@qflow/systems';
-import { groupsOf } from '../../effects/facts.ts';
 import { type CommandReply, commandEntry } from '../../entries/command.ts';
 import type { Entry, Origin } from '../../harness/entry.ts';
 import type { Instruments } from '../../harness/instruments.ts';

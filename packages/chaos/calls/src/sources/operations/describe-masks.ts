@@ -1,4 +1,5 @@
-import { type Fact, groupsOf, STEP } from '../../effects/facts.ts';
+import { groupsOf } from '@qflow/core';
+import { type Fact, STEP } from '../../effects/facts.ts';
 import { isListed, isNamedMessage, isNamedNote, isNamedRecord, tableOf } from '../../effects/names.ts';
 import { isSent } from '../../effects/roles.ts';
 import type { Sampling } from '../../harness/sampler.ts';

@@ -1,6 +1,6 @@
 import type { Json } from '@qflow/checkers';
+import { groupsOf } from '@qflow/core';
 import { type Application, holesIn, type ItemOperation, leavesOf, operationNamed } from '@qflow/systems';
-import { groupsOf } from '../../effects/facts.ts';
 import type { OperationEntry } from '../../entries/operation.ts';
 import { redeliveryOf, routeOf } from '../../entries/webhooks.ts';
 import type { Entry } from '../../harness/entry.ts';

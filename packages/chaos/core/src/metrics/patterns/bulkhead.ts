@@ -1,15 +1,6 @@
+import { groupBy } from '../../groups.ts';
 import { absent, type Finding, notObserved, present } from './finding.ts';
-import {
-  grouped,
-  isDecoded,
-  isFullLoad,
-  lengthOf,
-  promptMs,
-  startedIn,
-  type Traffic,
-  usualGapMs,
-  within,
-} from './traffic.ts';
+import { isDecoded, isFullLoad, lengthOf, promptMs, startedIn, type Traffic, usualGapMs, within } from './traffic.ts';
 
 const MIN_PLATEAU_MS = 200;
 
@@ -50,7 +41,7 @@ export function bulkhead(traffic: Traffic): Finding | null {
   if (!isKept || !isFullLoad(traffic, arrived) || !waiting.some(({ fromMs }) => fromMs <= plateau.fromMs)) {
     return notObserved(`${concurrent} at once, and no sign that more calls were due`);
   }
-  const served = [...grouped(arrived, ({ f }) => f)]
+  const served = [...groupBy(arrived, ({ f }) => f)]
     .filter(
       ([, all]) =>
         within(window, all).filter((one) => one.isServed && lengthOf(one) <= leastMs).length >= 0.8 * all.length,

@@ -1,5 +1,6 @@
+import { groupBy } from '../../groups.ts';
 import { absent, type Finding, notObserved, present } from './finding.ts';
-import { encloses, grouped, lengthOf, type Request, startedIn, type Traffic, within } from './traffic.ts';
+import { encloses, lengthOf, type Request, startedIn, type Traffic, within } from './traffic.ts';
 
 const MIN_REQUESTS = 5;
 
@@ -11,7 +12,7 @@ export function fallback(traffic: Traffic): Finding | null {
 
   // Later requests may just outlast the fault.
   const early = startedIn({ ...window, toMs: window.fromMs + lengthOf(window) / 2 }, traffic.requests);
-  const operations = [...grouped(early, ({ f }) => f)].filter(([, all]) => all.length >= MIN_REQUESTS);
+  const operations = [...groupBy(early, ({ f }) => f)].filter(([, all]) => all.length >= MIN_REQUESTS);
   // "Not found" is no fallback for a read that used to find its item.
   const findsItems = startedIn(traffic.baseline, traffic.requests).some(({ f, isEmpty }) => f === 'read' && !isEmpty);
   const servedOf = (all: readonly Request[]) =>

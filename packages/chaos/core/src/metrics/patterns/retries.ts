@@ -1,6 +1,6 @@
+import { groupBy } from '../../groups.ts';
 import { absent, type Finding, median, notObserved, present, typical } from './finding.ts';
 import {
-  grouped,
   hasFailed,
   isDecoded,
   lengthOf,
@@ -28,7 +28,7 @@ export function retries(traffic: Traffic): Finding | null {
   if (!isDecoded(traffic)) return notObserved('the calls are encrypted, or of an unknown protocol');
 
   const chains = chainsOf(traffic);
-  const retried = [...grouped(chains, ([first]) => first!.kind).values()].flatMap((ofKind) => {
+  const retried = [...groupBy(chains, ([first]) => first!.kind).values()].flatMap((ofKind) => {
     const repeated = ofKind.filter(({ length }) => length > 1);
     return repeated.length >= Math.max(2, ofKind.length / 2) ? repeated : [];
   });
@@ -49,13 +49,13 @@ function chainsOf({ calls, requests, baseline }: Traffic): readonly Chain[] {
   const before = startedIn(baseline, requests);
   const followsRead = (call: TimedCall) => before.findLast(({ fromMs }) => fromMs <= call.fromMs)?.f === 'read';
   const known = calls.filter(({ isSetup, request }) => !isSetup && request !== 0);
-  const unique = [...grouped(startedIn(baseline, known), ({ kind }) => kind)]
+  const unique = [...groupBy(startedIn(baseline, known), ({ kind }) => kind)]
     .filter(
       ([, all]) => all.length >= MIN_BASELINE_CALLS && new Set(all.map(({ request }) => request)).size === all.length,
     )
     .filter(([, all]) => all.filter(followsRead).length < all.length / 3)
     .map(([kind]) => kind);
-  return [...grouped(known, ({ request }) => request).values()]
+  return [...groupBy(known, ({ request }) => request).values()]
     .filter(([first]) => unique.includes(first!.kind) && hasFailed(first!))
     .map((equal) => {
       const last = equal.findIndex((call) => !hasFailed(call));
@@ -89,13 +89,13 @@ function ofRate(traffic: Traffic): Finding | null {
   const [window] = traffic.windows;
   if (under !== 'error') return null;
   const late = { fromMs: window.fromMs + lengthOf(window) / 2, toMs: window.toMs };
-  const [failed = []] = [...grouped(startedIn(late, calls), ({ kind }) => kind).values()].sort(
+  const [failed = []] = [...groupBy(startedIn(late, calls), ({ kind }) => kind).values()].sort(
     (one, other) => other.length - one.length,
   );
   const usual = startedIn(baseline, calls).filter(({ kind }) => kind === failed[0]?.kind).length;
   const [before, during] = [within(baseline, requests), startedIn(late, requests)];
   // A call that a cache usually saves gets more frequent without any retry.
-  const isRegular = usual >= 0.9 * (before.length / grouped(before, ({ f }) => f).size);
+  const isRegular = usual >= 0.9 * (before.length / groupBy(before, ({ f }) => f).size);
   const isSameLoad = during.length / lengthOf(late) >= (0.8 * before.length) / lengthOf(baseline);
   if (usual < MIN_BASELINE_CALLS || !isRegular || !isSameLoad) return null;
 

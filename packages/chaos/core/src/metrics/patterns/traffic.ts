@@ -36,16 +36,6 @@ export const hasFailed = ({ outcome }: TimedCall): boolean => outcome !== 'ok' &
 
 export const isDecoded = ({ protocol }: Traffic): boolean => clientsOf(protocol) !== undefined;
 
-export function grouped<Item, Key>(items: readonly Item[], keyOf: (item: Item) => Key): ReadonlyMap<Key, Item[]> {
-  const groups = new Map<Key, Item[]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item)) ?? [];
-    group.push(item);
-    groups.set(keyOf(item), group);
-  }
-  return groups;
-}
-
 /** The time from the start of each call to the next, or to the end of the span. */
 export const gapsIn = (span: Span, calls: readonly Span[]): readonly Span[] =>
   startedIn(span, calls).map(({ fromMs }, place, all) => ({ fromMs, toMs: all[place + 1]?.fromMs ?? span.toMs }));
