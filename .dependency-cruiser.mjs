@@ -129,7 +129,7 @@ const forTests = ['\\.test\\.ts$', '/compliance/', '/testing/', '^packages/qflow
 /** Commands of a pure package: files, streams and exit codes are theirs. */
 const commands = '^packages/chaos/checkers/src/command/';
 
-/** Package → its folders, the lowest floor first. */
+/** A package, or a folder of its source → its folders, the lowest floor first. */
 export const floors = {
   'chaos/core': [
     ['baseline', 'cluster', 'settings'],
@@ -149,26 +149,17 @@ export const floors = {
     ['presets'],
     ['description'],
   ],
-  'chaos/calls': [
-    ['code', 'recording', 'state', 'trace'],
+  // No kind and no oracle can ask for its source. A plan is pure, so it stands below all that starts a process or sends a request.
+  'chaos/calls': [['instruments'], ['cases'], ['findings'], ['kinds'], ['plan'], ['engine'], ['sources']],
+  'chaos/calls/instruments': [
+    ['code', 'http', 'state', 'trace'],
     ['changes', 'effects', 'rewind'],
     ['harness'],
-    ['sight'],
-    ['cases'],
-    ['burst', 'faults', 'races', 'start'],
-    // No kind and no oracle can ask for its source, since entries, origins and sources stand above them.
-    ['kinds'],
-    ['model'],
-    // A plan is pure: it stands below all that starts a process or sends a request.
-    ['plan'],
-    ['engine'],
-    ['entries'],
-    ['origins'],
-    ['sandbox'],
-    ['observe'],
-    ['execute'],
-    ['sources'],
+    ['visibility'],
   ],
+  'chaos/calls/kinds': [['attempts'], ['bursts', 'faults', 'races', 'start']],
+  'chaos/calls/engine': [['entries'], ['origins'], ['replay']],
+  'chaos/calls/sources/tests': [['plan', 'worker'], ['observe'], ['execute']],
   'chaos/kubernetes': [['environment'], ['description'], ['jobs'], ['commands']],
   'chaos/compose': [['description', 'docker']],
   'chaos/runner': [
@@ -212,14 +203,20 @@ const pureBorders = Object.entries(pureLibraries).map(([name, allowed]) => ({
   },
 }));
 
+/** `chaos/calls/kinds` → `chaos/calls/src/kinds` */
+export const sourceOf = (place) => place.split('/').toSpliced(2, 0, 'src').join('/');
+
 const floorBorders = Object.entries(floors).flatMap(([place, all]) =>
   all
     .map((folders, floor) => ({
-      name: `floor-of-${place.replace('/', '-')}-${folders.join('-')}`,
+      name: `floor-of-${place.replaceAll('/', '-')}-${folders.join('-')}`,
       severity: 'error',
       comment: `${folders.join(' and ')} may import from the floors below, and not from each other`,
-      from: { path: `^packages/${place}/src/${either(folders)}/`, pathNot: forTests },
-      to: { path: `^packages/${place}/src/${either(all.slice(floor).flat())}/`, pathNot: `^packages/${place}/src/$1/` },
+      from: { path: `^packages/${sourceOf(place)}/${either(folders)}/`, pathNot: forTests },
+      to: {
+        path: `^packages/${sourceOf(place)}/${either(all.slice(floor).flat())}/`,
+        pathNot: `^packages/${sourceOf(place)}/$1/`,
+      },
     }))
     // One folder alone on the top floor may import all others.
     .filter((_, floor) => all.slice(floor).flat().length > 1),

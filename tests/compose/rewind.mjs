@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { composeHosting, docker } from '@qflow/compose';
 import { recordHistory } from '@qflow/core';
 import { applicationOf, hostedSystem } from '@qflow/systems';
-import { Timeline } from '../../packages/chaos/calls/dist/rewind/timeline.js';
+import { Timeline } from '../../packages/chaos/calls/dist/instruments/rewind/timeline.js';
 
 const description = composeHosting.schema.parse({ compose: 'files.yaml', entry: 'web:3000', read: 'GET /' });
 const { target } = hostedSystem(description, await composeHosting.host(description, resolve('.')));

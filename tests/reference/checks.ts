@@ -1,6 +1,6 @@
 import { totalQueue } from '@qflow/checkers';
-import { checks as caseChecks } from '../../packages/chaos/calls/src/cases/check-table.ts';
-import { storesUsed } from '../../packages/chaos/calls/src/sight/idle-stores.ts';
+import { checks as caseChecks } from '../../packages/chaos/calls/src/findings/check-table.ts';
+import { storesUsed } from '../../packages/chaos/calls/src/instruments/visibility/idle-stores.ts';
 import { endpointsTested, testsPass, wholeTraffic } from '../../packages/chaos/calls/src/sources/checks.ts';
 import { frameworkChecks } from '../../packages/chaos/core/src/run/verdict/framework-checks.ts';
 import { code, page, table } from './markdown.ts';

@@ -37,19 +37,19 @@ const SOURCES = [
   'systems/src/description/services/tests.ts',
   'systems/src/presets/image.ts',
   'systems/src/system/program.ts',
-  'calls/src/changes',
   'calls/src/engine/ledger.ts',
-  'calls/src/execute',
-  'calls/src/harness/internal-error.ts',
-  'calls/src/observe',
-  'calls/src/rewind',
-  'calls/src/sandbox/tests',
-  'calls/src/sight',
-  'calls/src/sources/tests.ts',
-  'calls/src/state/stores.ts',
+  'calls/src/engine/schedule.ts',
+  'calls/src/instruments/changes',
+  'calls/src/instruments/harness/internal-error.ts',
+  'calls/src/instruments/rewind',
+  'calls/src/instruments/state/stores.ts',
+  'calls/src/instruments/visibility',
+  'calls/src/sources/tests',
+  'calls/src/sources/traffic/exchanges.ts',
+  'calls/src/sources/traffic/recording.ts',
 ];
 
-/** The adapters stop a run by a cause, whose words stand in `calls/src/sandbox/tests`. They also raise errors in the user's code. */
+/** The adapters stop a run by a cause, whose words stand in `calls/src/sources/tests/worker`. They also raise errors in the user's code. */
 const ADAPTERS = ['adapters/python', 'adapters/src/node'];
 
 const LAUNCHER = 'python/qflow_chaos/__main__.py';
@@ -133,7 +133,7 @@ describe('the messages that stop "test"', () => {
   test('each cause for which an adapter stops has its words', () => {
     const code = filesOf(ADAPTERS).map((file) => readFileSync(file, 'utf8'));
     const causes = code.join('\n').match(/(?<=tool\.stop\(\s*"|tell\('stop', \{\s*cause: ')[\w-]+/g) ?? [];
-    const worded = foundIn('calls/src/sandbox/tests/wording.ts', /(?<=case ')[\w-]+/g);
+    const worded = foundIn('calls/src/sources/tests/worker/wording.ts', /(?<=case ')[\w-]+/g);
 
     expect(causes).not.toEqual([]);
     expect(causes.filter((cause) => !worded.includes(cause))).toEqual([]);
@@ -149,7 +149,7 @@ function foundIn(file: string, pattern: RegExp): readonly string[] {
 
 test('troubleshooting names each cause of an untested or skipped endpoint', () => {
   const causes = [
-    ...foundIn('calls/src/model/untested.ts', /(?<=case ')[\w-]+/g),
+    ...foundIn('calls/src/plan/model/untested.ts', /(?<=case ')[\w-]+/g),
     ...foundIn('core/src/result/known-traffic.ts', /(?<=cause: ')[\w-]+/g),
     ...foundIn('core/src/result/endpoint.ts', /(?<=const precedence = [^\]]*'passed',[^\]]* ')[\w-]+/g),
   ];
@@ -158,7 +158,7 @@ test('troubleshooting names each cause of an untested or skipped endpoint', () =
 });
 
 test('troubleshooting quotes each reason for which an adapter declines a request', () => {
-  const reasons = foundIn('calls/src/sandbox/tests/wording.ts', /(?<=const declines = [^}]*\[\s*')[^']+/g);
+  const reasons = foundIn('calls/src/sources/tests/worker/wording.ts', /(?<=const declines = [^}]*\[\s*')[^']+/g);
 
   expect(reasons.filter((reason) => !page.includes(reason))).toEqual([]);
 });

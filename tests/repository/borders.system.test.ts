@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import configuration, { floors } from '../../.dependency-cruiser.mjs';
+import configuration, { floors, sourceOf } from '../../.dependency-cruiser.mjs';
 import { placesOf, referencesOf, root, workspaces } from '../workspaces.ts';
 
 const cruiser = join(root, 'node_modules/dependency-cruiser/bin/dependency-cruise.mjs');
@@ -95,10 +95,10 @@ const floorBreaches = Object.fromEntries(
       const [folder, next] = all.slice(floor).flat();
       if (next === undefined) return [];
       const files = {
-        [`${place}/src/${folder}/up.ts`]: `export * from '../${next}/higher.ts';`,
-        [`${place}/src/${next}/higher.ts`]: '',
+        [`${sourceOf(place)}/${folder}/up.ts`]: `export * from '../${next}/higher.ts';`,
+        [`${sourceOf(place)}/${next}/higher.ts`]: '',
       };
-      return [[`floor-of-${place.replace('/', '-')}-${folders.join('-')}`, files]];
+      return [[`floor-of-${place.replaceAll('/', '-')}-${folders.join('-')}`, files]];
     }),
   ),
 );

@@ -9,17 +9,17 @@ import {
   valuesOfEvents,
 } from '@qflow/core';
 import { applicationOf, items } from '@qflow/systems';
-import { instrumentsOf, observing } from './harness/instruments.ts';
+import { instrumentsOf, observing } from './instruments/harness/instruments.ts';
+import { unscheduledIn } from './instruments/trace/unscheduled.ts';
+import { describeIdle, IDLE_STORES_EVENT, type IdleStores } from './instruments/visibility/idle-stores.ts';
+import { describeUnseen, UNSEEN_EVENT, type Unseen } from './instruments/visibility/unseen.ts';
 import type { Preview } from './plan/forecast.ts';
 import type { Selection } from './plan/selection.ts';
-import { WARNING_EVENT } from './recording/record.ts';
-import { describeIdle, IDLE_STORES_EVENT, type IdleStores } from './sight/idle-stores.ts';
-import { describeUnseen, UNSEEN_EVENT, type Unseen } from './sight/unseen.ts';
 import { previewCommands } from './sources/commands/after-operations.ts';
 import { describeOperations } from './sources/operations/describe.ts';
-import { previewTests } from './sources/tests.ts';
-import { previewTraffic } from './sources/traffic.ts';
-import { unscheduledIn } from './trace/unscheduled.ts';
+import { previewTests } from './sources/tests/tests.ts';
+import { WARNING_EVENT } from './sources/traffic/recorder/record.ts';
+import { previewTraffic } from './sources/traffic/traffic.ts';
 
 const SUITES = ['races', 'calls'] as const;
 

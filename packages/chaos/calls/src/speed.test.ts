@@ -1,6 +1,6 @@
 import { type CaseRun, caseEvents, type LeftOut, valuesOfEvents, wasInjected } from '@qflow/core';
 import { describe, expect, test } from 'vitest';
-import { writesSeen } from './sight/unseen.ts';
+import { writesSeen } from './instruments/visibility/unseen.ts';
 import { charge, simulate } from './testing/simulate.ts';
 import type { Program, Request } from './testing/simulated-application.ts';
 

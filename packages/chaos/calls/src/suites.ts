@@ -15,21 +15,21 @@ import {
   items,
   outsideNamed,
 } from '@qflow/systems';
-import type { CheckName } from './cases/check-table.ts';
-import { callsReached, checkOf } from './cases/checks.ts';
-import { runnableCommands } from './harness/commands.ts';
-import { instrumentsOf } from './harness/instruments.ts';
+import type { CheckName } from './findings/check-table.ts';
+import { callsReached, checkOf } from './findings/checks.ts';
+import { runnableCommands } from './instruments/harness/commands.ts';
+import { instrumentsOf } from './instruments/harness/instruments.ts';
+import { isOfApplication } from './instruments/rewind/stores.ts';
+import { NO_PROXY } from './instruments/trace/unscheduled.ts';
+import { storesUsed } from './instruments/visibility/idle-stores.ts';
+import { writesSeen } from './instruments/visibility/unseen.ts';
 import { isTimed, type Selection } from './plan/selection.ts';
-import { isOfApplication } from './rewind/stores.ts';
-import { storesUsed } from './sight/idle-stores.ts';
-import { writesSeen } from './sight/unseen.ts';
 import { endpointsTested, testsPass, wholeTraffic } from './sources/checks.ts';
 import { testCommands } from './sources/commands/after-operations.ts';
 import { testOperation } from './sources/operations/operations.ts';
 import { testStart } from './sources/start.ts';
-import { testInTests } from './sources/tests.ts';
-import { testTraffic } from './sources/traffic.ts';
-import { NO_PROXY } from './trace/unscheduled.ts';
+import { testInTests } from './sources/tests/tests.ts';
+import { testTraffic } from './sources/traffic/traffic.ts';
 
 type Definition = Pick<Experiment, 'name' | 'question' | 'expectation' | 'notPromised' | 'onlyByFullName'> & {
   readonly cases: Cases;

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { Point } from '../trace/point.ts';
+import type { Point } from '../instruments/trace/call.ts';
 import type { CaseSpec } from './case.ts';
 
 // Users have stored the names and ids of cases. So no text of this file may change, however calls are displayed.

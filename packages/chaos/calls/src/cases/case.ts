@@ -1,7 +1,7 @@
-import type { Entry, Scenario } from '../harness/entry.ts';
-import type { Point } from '../trace/point.ts';
-import type { Alarm } from './alarm.ts';
+import type { Entry, Scenario } from '../instruments/harness/entry.ts';
+import type { Point } from '../instruments/trace/call.ts';
 import type { Step } from './steps.ts';
+import type { Alarm } from './violation.ts';
 
 export interface Attempt {
   /** The fault or the race, as in `server died after "commit [insert orders]"`. */

@@ -1,9 +1,9 @@
 import type { CaseStep } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
-import { withPlaceholders } from '../effects/names.ts';
-import type { Reply } from '../harness/entry.ts';
-import type { Words } from '../harness/words.ts';
-import { brief, hasData, type Point } from '../trace/point.ts';
+import { withPlaceholders } from '../instruments/effects/names.ts';
+import type { Reply } from '../instruments/harness/entry.ts';
+import type { Words } from '../instruments/harness/words.ts';
+import { brief, hasData, type Point } from '../instruments/trace/call.ts';
 
 type Lane = CaseStep['lane'];
 

@@ -1,9 +1,9 @@
 import type { TracedCall } from '@qflow/core';
-import type { Noise } from '../effects/noise.ts';
-import type { Entry, Origin, Read, Reply, Scenario } from '../harness/entry.ts';
-import type { Reference, Sampler } from '../harness/sampler.ts';
-import type { Words } from '../harness/words.ts';
-import type { Timer } from '../trace/timers.ts';
+import type { Noise } from '../instruments/effects/noise.ts';
+import type { Entry, Origin, Read, Reply, Scenario } from '../instruments/harness/entry.ts';
+import type { Reference, Sampler } from '../instruments/harness/sampler.ts';
+import type { Words } from '../instruments/harness/words.ts';
+import type { Timer } from '../instruments/trace/timers.ts';
 
 /** Where time is short, every path gets its races before any gets its faults. */
 export type Pass = 'races' | 'faults';

@@ -1,14 +1,14 @@
-import type { Alarm } from '../cases/alarm.ts';
 import type { Attempt, Case } from '../cases/case.ts';
-import { damageOf } from '../cases/findings/damage.ts';
-import { sightingOf } from '../cases/findings/findings.ts';
-import { idOf } from '../cases/findings/identity.ts';
-import type { Sighting } from '../cases/findings/sighting.ts';
-import { isFailure } from '../cases/policy.ts';
-import type { Verifier } from '../cases/verifier.ts';
-import type { Instruments } from '../harness/instruments.ts';
-import type { Sampler } from '../harness/sampler.ts';
-import { WAITS } from '../trace/waits.ts';
+import type { Alarm } from '../cases/violation.ts';
+import { damageOf } from '../findings/damage.ts';
+import { sightingOf } from '../findings/findings.ts';
+import { idOf } from '../findings/identity.ts';
+import type { Sighting } from '../findings/occurrence.ts';
+import { isFailure } from '../findings/policy.ts';
+import type { Instruments } from '../instruments/harness/instruments.ts';
+import type { Sampler } from '../instruments/harness/sampler.ts';
+import { WAITS } from '../instruments/trace/waits.ts';
+import type { Verifier } from '../kinds/attempts/verifier.ts';
 
 export type Timed = Attempt & { readonly time: number; readonly durationMs: number };
 

@@ -9,8 +9,8 @@ import {
   type PathResult,
   wasInjected,
 } from '@qflow/core';
-import type { CaseLog } from '../harness/case-log.ts';
-import { explain, type Obstacle } from '../model/untested.ts';
+import type { CaseLog } from '../instruments/harness/case-log.ts';
+import { explain, type Obstacle } from '../plan/model/untested.ts';
 import type { Planned } from '../plan/observed.ts';
 
 const WITHOUT_CASE = {

@@ -1,13 +1,13 @@
 import { type CaseRun, caseEvents, endpointsIn, type LeftOut, valuesOfEvents, wasInjected } from '@qflow/core';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { budgets } from '../cases/budget.ts';
 import type { Subject } from '../cases/subject.ts';
-import { alone, type Entry, type Origin, type State } from '../harness/entry.ts';
-import { type Instruments, observing, openStores } from '../harness/instruments.ts';
+import { alone, type Entry, type Origin, type State } from '../instruments/harness/entry.ts';
+import { type Instruments, observing, openStores } from '../instruments/harness/instruments.ts';
+import { WAITS } from '../instruments/trace/waits.ts';
+import { budgets } from '../kinds/attempts/budget.ts';
 import { series } from '../kinds/series.ts';
 import { charge, simulate } from '../testing/simulate.ts';
 import type { Session } from '../testing/simulated-session.ts';
-import { WAITS } from '../trace/waits.ts';
 import { Coverage } from './coverage.ts';
 import { Deadline } from './deadline.ts';
 import { runSource } from './engine.ts';

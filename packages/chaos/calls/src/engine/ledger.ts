@@ -1,6 +1,6 @@
 import type { CaseSelection } from '@qflow/core';
-import type { FindingsById } from '../cases/findings/findings.ts';
-import type { Located } from '../cases/findings/locator.ts';
+import type { FindingsById } from '../findings/findings.ts';
+import type { Located } from '../findings/locator.ts';
 
 /** The knowledge that all engines of one experiment share. */
 export class Ledger {

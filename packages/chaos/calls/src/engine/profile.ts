@@ -1,13 +1,13 @@
-import type { Context } from '../cases/context.ts';
 import type { Subject } from '../cases/subject.ts';
-import { Verifier } from '../cases/verifier.ts';
-import type { Instruments } from '../harness/instruments.ts';
-import { callsOf, Sampler } from '../harness/sampler.ts';
-import { Untested } from '../model/untested.ts';
-import { repeatAfterRewind } from '../sight/rewinds.ts';
-import { survey } from '../sight/survey.ts';
-import type { Unseen } from '../sight/unseen.ts';
-import { hasData } from '../trace/point.ts';
+import type { Instruments } from '../instruments/harness/instruments.ts';
+import { callsOf, Sampler } from '../instruments/harness/sampler.ts';
+import { hasData } from '../instruments/trace/call.ts';
+import { repeatAfterRewind } from '../instruments/visibility/rewinds.ts';
+import { survey } from '../instruments/visibility/survey.ts';
+import type { Unseen } from '../instruments/visibility/unseen.ts';
+import type { Context } from '../kinds/attempts/context.ts';
+import { Verifier } from '../kinds/attempts/verifier.ts';
+import { Untested } from '../plan/model/untested.ts';
 import type { Source } from './source.ts';
 
 /**

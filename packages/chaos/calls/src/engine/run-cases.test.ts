@@ -1,17 +1,17 @@
 import type { History } from '@qflow/checkers';
 import { type CaseRun, type CaseSelection, casesIn } from '@qflow/core';
 import { expect, test } from 'vitest';
-import { compared } from '../cases/alarm.ts';
-import { budgets } from '../cases/budget.ts';
 import type { Case } from '../cases/case.ts';
-import { callsReached, checkOf } from '../cases/checks.ts';
-import { Masks } from '../effects/masks.ts';
-import { OutsideCalls } from '../harness/outside-calls.ts';
-import type { Sampling } from '../harness/sampler.ts';
+import { compared } from '../cases/violation.ts';
+import { callsReached, checkOf } from '../findings/checks.ts';
+import { Masks } from '../instruments/effects/masks.ts';
+import { OutsideCalls } from '../instruments/harness/outside-calls.ts';
+import type { Sampling } from '../instruments/harness/sampler.ts';
+import { Waits } from '../instruments/trace/waits.ts';
+import { budgets } from '../kinds/attempts/budget.ts';
 import type { Candidate } from '../kinds/kind.ts';
 import { Planner } from '../plan/planner.ts';
 import { added } from '../testing/shorthand.ts';
-import { Waits } from '../trace/waits.ts';
 import { CaseRunner } from './run-cases.ts';
 import type { Offer } from './source.ts';
 

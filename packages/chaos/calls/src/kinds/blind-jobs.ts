@@ -1,21 +1,21 @@
 import { traitsOf } from '@qflow/protocols';
-import { type Alarm, compared } from '../cases/alarm.ts';
 import type { Attempt } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
-import type { Context } from '../cases/context.ts';
-import { caseRequest } from '../cases/request.ts';
 import type { Sequel } from '../cases/subject.ts';
-import { linesIn } from '../effects/compare.ts';
-import { LETTERS } from '../harness/execution.ts';
-import { isJob } from '../harness/profile.ts';
-import { callsOf, entryIn, type Reference } from '../harness/sampler.ts';
-import { sendIntoTrap } from '../harness/trapped.ts';
-import { writtenBy } from '../races/holds.ts';
-import { overwrittenIn } from '../races/mid-job.ts';
-import { Script } from '../races/script.ts';
-import { brief, type Point } from '../trace/point.ts';
-import { WAITS } from '../trace/waits.ts';
+import { type Alarm, compared } from '../cases/violation.ts';
+import { linesIn } from '../instruments/effects/compare.ts';
+import { LETTERS } from '../instruments/harness/execution.ts';
+import { isJob } from '../instruments/harness/profile.ts';
+import { callsOf, entryIn, type Reference } from '../instruments/harness/sampler.ts';
+import { sendIntoTrap } from '../instruments/harness/trapped.ts';
+import { brief, type Point } from '../instruments/trace/call.ts';
+import { WAITS } from '../instruments/trace/waits.ts';
+import type { Context } from './attempts/context.ts';
+import { caseRequest } from './attempts/request.ts';
 import type { AtCall, Kind } from './kind.ts';
+import { writtenBy } from './races/holds.ts';
+import { overwrittenIn } from './races/mid-job.ts';
+import { Script } from './races/script.ts';
 
 /** @property serial the runs in which the second request follows the job @property point the job's last write to a table of that request */
 type Overtaken = {

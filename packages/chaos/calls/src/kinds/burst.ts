@@ -1,17 +1,17 @@
-import { type PoolUse, poolUseIn } from '../burst/pool.ts';
-import { restoreService, untilServed } from '../burst/recovery.ts';
-import { Burst } from '../burst/send.ts';
-import type { Alarm } from '../cases/alarm.ts';
 import type { Attempt, Quota } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
-import type { Context } from '../cases/context.ts';
-import { caseRequest, requestOf } from '../cases/request.ts';
 import { callSteps, requestStep, responseStep, type Step } from '../cases/steps.ts';
-import { isError } from '../effects/status.ts';
-import { alone, type Entry, exchangeOf, NotServed } from '../harness/entry.ts';
-import { entryIn } from '../harness/sampler.ts';
-import { brief, type Point } from '../trace/point.ts';
-import { WAITS } from '../trace/waits.ts';
+import type { Alarm } from '../cases/violation.ts';
+import { isError } from '../instruments/effects/status.ts';
+import { alone, type Entry, exchangeOf, NotServed } from '../instruments/harness/entry.ts';
+import { entryIn } from '../instruments/harness/sampler.ts';
+import { brief, type Point } from '../instruments/trace/call.ts';
+import { WAITS } from '../instruments/trace/waits.ts';
+import type { Context } from './attempts/context.ts';
+import { caseRequest, requestOf } from './attempts/request.ts';
+import { type PoolUse, poolUseIn } from './bursts/pool.ts';
+import { restoreService, untilServed } from './bursts/recovery.ts';
+import { Burst } from './bursts/send.ts';
 import type { AtCall, Kind } from './kind.ts';
 import { ITS_READ } from './read-faults.ts';
 

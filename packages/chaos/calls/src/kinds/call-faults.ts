@@ -1,11 +1,11 @@
-import { withBrokenReads } from '../cases/broken-reads.ts';
 import { priorityOf, type Quota } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
-import { requestOf } from '../cases/request.ts';
-import { faultCase, type Model, modelOf } from '../faults/model.ts';
-import { type CallFault, faultsAt, isKill, type PlannedFault } from '../faults/plan.ts';
-import { faultWrite, sendWithFault } from '../faults/write.ts';
-import type { Execution } from '../harness/execution.ts';
+import type { Execution } from '../instruments/harness/execution.ts';
+import { withBrokenReads } from './attempts/broken-reads.ts';
+import { requestOf } from './attempts/request.ts';
+import { faultCase, type Model, modelOf } from './faults/model.ts';
+import { type CallFault, faultsAt, isKill, type PlannedFault } from './faults/plan.ts';
+import { faultWrite, sendWithFault } from './faults/write.ts';
 import type { AtCall, Kind, Outline } from './kind.ts';
 
 export const quotaOfFaults: Quota = { of: 'faults', most: 12 };

@@ -1,5 +1,4 @@
 import type { CaseSpec } from '../cases/case.ts';
-import type { Starting } from '../start/oracle.ts';
 import { blindJobs } from './blind-jobs.ts';
 import { burst } from './burst.ts';
 import { callFaults } from './call-faults.ts';
@@ -22,6 +21,7 @@ import { redeliveries } from './redeliveries.ts';
 import { refusedLogins } from './refused-logins.ts';
 import { repeat } from './repeat.ts';
 import { series } from './series.ts';
+import type { Starting } from './start/oracle.ts';
 import { timerFaults } from './timer-faults.ts';
 import { timerRaces } from './timer-races.ts';
 import { unansweredCall } from './unanswered-call.ts';

@@ -1,14 +1,14 @@
-import { requestOf } from '../cases/request.ts';
-import { faultCommand } from '../faults/command.ts';
-import { habitsOf } from '../faults/command-habits.ts';
-import { faultCase, modelOf } from '../faults/model.ts';
-import type { Order } from '../races/endings.ts';
-import type { Orders } from '../races/orders.ts';
+import { requestOf } from './attempts/request.ts';
 import { callFaults, type FaultKind } from './call-faults.ts';
+import { faultCommand } from './faults/command.ts';
+import { habitsOf } from './faults/command-habits.ts';
+import { faultCase, modelOf } from './faults/model.ts';
 import { invariant } from './invariant.ts';
 import { kills } from './kills.ts';
 import type { Kind } from './kind.ts';
 import { pairRaces } from './pair-races.ts';
+import type { Order } from './races/endings.ts';
+import type { Orders } from './races/orders.ts';
 import { secondRun } from './second-run.ts';
 
 /** A run that finds the lock of another may exit with 0, and do nothing. */

@@ -1,15 +1,15 @@
-import type { Alarm } from '../cases/alarm.ts';
 import { type CaseSpec, priorityOf } from '../cases/case.ts';
-import { storedIn } from '../effects/compare.ts';
-import type { Line } from '../effects/masks.ts';
-import { isWrittenBy } from '../effects/roles.ts';
-import { callsOf, entryIn } from '../harness/sampler.ts';
-import { caseOfFirstUse, type FirstUse, firstUsesOf, readsCatalogue, specOfFirstUse } from '../start/first-use.ts';
-import { isOneOf, isSame } from '../trace/point.ts';
+import type { Alarm } from '../cases/violation.ts';
+import { storedIn } from '../instruments/effects/compare.ts';
+import type { Line } from '../instruments/effects/masks.ts';
+import { isWrittenBy } from '../instruments/effects/roles.ts';
+import { callsOf, entryIn } from '../instruments/harness/sampler.ts';
+import { isOneOf, isSame } from '../instruments/trace/call.ts';
 import { callFaults } from './call-faults.ts';
 import { kills } from './kills.ts';
 import { type Candidate, casesOf, type Kind, outlineOf } from './kind.ts';
 import { readFaults } from './read-faults.ts';
+import { caseOfFirstUse, type FirstUse, firstUsesOf, readsCatalogue, specOfFirstUse } from './start/first-use.ts';
 
 /** A usual fault, on a fresh deployment. */
 type Part = Candidate & { readonly use: FirstUse };

@@ -1,16 +1,16 @@
-import type { Alarm } from '../cases/alarm.ts';
 import { type Attempt, priorityOf } from '../cases/case.ts';
 import type { Pair } from '../cases/subject.ts';
-import { nameOfFact } from '../effects/facts.ts';
-import type { Line } from '../effects/masks.ts';
-import { isSent } from '../effects/roles.ts';
-import { entryIn } from '../harness/sampler.ts';
-import { learnOrders, type Orders } from '../races/orders.ts';
-import { raceOf } from '../races/race.ts';
-import { caseOfFirstUse, type FirstUse, firstUsesOf, specOfFirstUse } from '../start/first-use.ts';
-import { isOneOf, type Point } from '../trace/point.ts';
+import type { Alarm } from '../cases/violation.ts';
+import { nameOfFact } from '../instruments/effects/facts.ts';
+import type { Line } from '../instruments/effects/masks.ts';
+import { isSent } from '../instruments/effects/roles.ts';
+import { entryIn } from '../instruments/harness/sampler.ts';
+import { isOneOf, type Point } from '../instruments/trace/call.ts';
 import type { Kind } from './kind.ts';
 import { type RaceSpec, specsOfPairs } from './pair-races.ts';
+import { learnOrders, type Orders } from './races/orders.ts';
+import { raceOf } from './races/race.ts';
+import { caseOfFirstUse, type FirstUse, firstUsesOf, specOfFirstUse } from './start/first-use.ts';
 
 /** Two first requests, on items that have nothing else in common. */
 export const firstUseRaces: Kind<RaceSpec, { uses: readonly FirstUse[]; orders: readonly Orders[] }> = {

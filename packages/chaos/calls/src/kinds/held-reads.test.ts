@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { factOfRead } from '../effects/facts.ts';
-import { Times } from '../effects/generated.ts';
-import { httpStatus } from '../entries/http.ts';
+import { httpStatus } from '../engine/entries/http.ts';
+import { factOfRead } from '../instruments/effects/facts.ts';
+import { Times } from '../instruments/effects/generated.ts';
 import { judgeHeldRead } from './held-reads.ts';
 
 let views = 0;

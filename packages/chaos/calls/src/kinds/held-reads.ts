@@ -1,20 +1,20 @@
-import { type Alarm, compared } from '../cases/alarm.ts';
 import type { Attempt, Quota } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
-import type { Context } from '../cases/context.ts';
-import { caseRequest, requestOf } from '../cases/request.ts';
-import { compare, pathsThatDiffer } from '../effects/compare.ts';
-import { type Fact, factOfRead } from '../effects/facts.ts';
-import { Masks } from '../effects/masks.ts';
-import { isError } from '../effects/status.ts';
-import type { Reply, Scenario } from '../harness/entry.ts';
-import { entryIn } from '../harness/sampler.ts';
-import { sendIntoTrap } from '../harness/trapped.ts';
-import { writtenBy } from '../races/holds.ts';
-import { Script } from '../races/script.ts';
-import { brief, closingCallIn, type Point, queriesOf } from '../trace/point.ts';
-import { WAITS } from '../trace/waits.ts';
+import { type Alarm, compared } from '../cases/violation.ts';
+import { compare, pathsThatDiffer } from '../instruments/effects/compare.ts';
+import { type Fact, factOfRead } from '../instruments/effects/facts.ts';
+import { Masks } from '../instruments/effects/masks.ts';
+import { isError } from '../instruments/effects/status.ts';
+import type { Reply, Scenario } from '../instruments/harness/entry.ts';
+import { entryIn } from '../instruments/harness/sampler.ts';
+import { sendIntoTrap } from '../instruments/harness/trapped.ts';
+import { brief, closingCallIn, type Point, queriesOf } from '../instruments/trace/call.ts';
+import { WAITS } from '../instruments/trace/waits.ts';
+import type { Context } from './attempts/context.ts';
+import { caseRequest, requestOf } from './attempts/request.ts';
 import type { AtCall, Kind } from './kind.ts';
+import { writtenBy } from './races/holds.ts';
+import { Script } from './races/script.ts';
 
 const quota: Quota = { of: 'held reads', most: 3 };
 

@@ -1,6 +1,6 @@
 import { type CaseSpec, NOTHING, type Quota } from '../cases/case.ts';
-import { faultCase, type Model, modelOf } from '../faults/model.ts';
-import { WAITS } from '../trace/waits.ts';
+import { WAITS } from '../instruments/trace/waits.ts';
+import { faultCase, type Model, modelOf } from './faults/model.ts';
 import type { Kind } from './kind.ts';
 
 const quota: Quota = { of: 'cuts of idle connections', most: 1, isForRun: true };

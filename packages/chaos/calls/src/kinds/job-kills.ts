@@ -1,9 +1,9 @@
 import { groupsOf } from '@qflow/core';
 import { nameOfCall } from '../cases/case-id.ts';
-import { modelOf } from '../faults/model.ts';
-import { isJob } from '../harness/profile.ts';
-import { hasData } from '../trace/point.ts';
+import { isJob } from '../instruments/harness/profile.ts';
+import { hasData } from '../instruments/trace/call.ts';
 import { callFaults, type FaultKind } from './call-faults.ts';
+import { modelOf } from './faults/model.ts';
 
 /** Kills the process that holds a job of which it has stored nothing yet. From its first durable call on, `kills` does that. */
 export const jobKills: FaultKind = {

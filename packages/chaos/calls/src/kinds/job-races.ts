@@ -1,11 +1,11 @@
-import type { Context } from '../cases/context.ts';
 import type { Pair } from '../cases/subject.ts';
-import { isJob } from '../harness/profile.ts';
-import { callsOf } from '../harness/sampler.ts';
-import type { Orders } from '../races/orders.ts';
-import { raceOf } from '../races/race.ts';
+import { isJob } from '../instruments/harness/profile.ts';
+import { callsOf } from '../instruments/harness/sampler.ts';
+import type { Context } from './attempts/context.ts';
 import type { Kind } from './kind.ts';
 import { learnPairs, type RaceSpec, specsOfPairs } from './pair-races.ts';
+import type { Orders } from './races/orders.ts';
+import { raceOf } from './races/race.ts';
 
 /** Holds the job of a recorded request that adds a row, while the next request on that row runs. A written operation has these pairs anyway. */
 export const jobRaces: Kind<RaceSpec, { sequels: readonly Orders[] }> = {

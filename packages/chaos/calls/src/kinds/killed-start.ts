@@ -1,14 +1,14 @@
 import type { CaseStep } from '@qflow/core';
-import { MOST_STARTS, WHOLE_START } from '../cases/budget.ts';
 import { type Attempt, priorityOf } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import { callSteps } from '../cases/steps.ts';
-import type { Fact } from '../effects/facts.ts';
-import { judgeStart, type Starting, stateOf } from '../start/oracle.ts';
-import { hasWrites, runAll, runStage, type Stage, type StageEnd, stagesOf } from '../start/stages.ts';
-import { brief, commonTo, type Point } from '../trace/point.ts';
-import { WAITS } from '../trace/waits.ts';
+import type { Fact } from '../instruments/effects/facts.ts';
+import { brief, commonTo, type Point } from '../instruments/trace/call.ts';
+import { WAITS } from '../instruments/trace/waits.ts';
+import { MOST_STARTS, WHOLE_START } from './attempts/budget.ts';
 import type { AtCall, Kind } from './kind.ts';
+import { judgeStart, type Starting, stateOf } from './start/oracle.ts';
+import { hasWrites, runAll, runStage, type Stage, type StageEnd, stagesOf } from './start/stages.ts';
 
 interface Sample {
   readonly ends: readonly StageEnd[];

@@ -1,7 +1,7 @@
 import { traitsOf } from '@qflow/protocols';
 import { priorityOf } from '../cases/case.ts';
-import { isKill, type PlannedFault } from '../faults/plan.ts';
 import { callFaults, type FaultKind, specsOfFaults } from './call-faults.ts';
+import { isKill, type PlannedFault } from './faults/plan.ts';
 
 /** For each caller, under a brief budget. */
 const MOST_KILLS = 2;

@@ -1,8 +1,8 @@
 import type { Application } from '@qflow/systems';
 import type { Case, CaseSpec } from '../cases/case.ts';
-import type { Context } from '../cases/context.ts';
-import type { PairOutline } from '../races/holds.ts';
-import type { Point } from '../trace/point.ts';
+import type { Point } from '../instruments/trace/call.ts';
+import type { Context } from './attempts/context.ts';
+import type { PairOutline } from './races/holds.ts';
 
 export type Suite = 'races' | 'calls';
 

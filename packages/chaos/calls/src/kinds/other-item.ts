@@ -1,15 +1,15 @@
 import { leavesOf } from '@qflow/systems';
 import type { Attempt } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
-import type { Context } from '../cases/context.ts';
 import type { TwoItems } from '../cases/subject.ts';
-import type { Reply } from '../harness/entry.ts';
-import { callsOf } from '../harness/sampler.ts';
-import { sendIntoTrap } from '../harness/trapped.ts';
-import { Script } from '../races/script.ts';
-import { brief, closingCallIn, commonTo, hasData, type Point } from '../trace/point.ts';
-import { WAITS } from '../trace/waits.ts';
+import type { Reply } from '../instruments/harness/entry.ts';
+import { callsOf } from '../instruments/harness/sampler.ts';
+import { sendIntoTrap } from '../instruments/harness/trapped.ts';
+import { brief, closingCallIn, commonTo, hasData, type Point } from '../instruments/trace/call.ts';
+import { WAITS } from '../instruments/trace/waits.ts';
+import type { Context } from './attempts/context.ts';
 import type { AtCall, Kind, Outline } from './kind.ts';
+import { Script } from './races/script.ts';
 
 type Known = { twoItems: readonly (TwoItems & { readonly calls: readonly Point[] })[] };
 

@@ -1,16 +1,16 @@
-import { type Alarm, compared, minorIn } from '../cases/alarm.ts';
 import { type Attempt, NOTHING } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
-import type { Context } from '../cases/context.ts';
-import { requestOf } from '../cases/request.ts';
-import { linesIn } from '../effects/compare.ts';
-import { firstWorkOf } from '../harness/deferral.ts';
-import { callsOf, entryIn } from '../harness/sampler.ts';
-import { sendIntoTrap } from '../harness/trapped.ts';
-import { Script } from '../races/script.ts';
-import { brief, hasData, keyOf, type Point } from '../trace/point.ts';
-import { WAITS } from '../trace/waits.ts';
+import { type Alarm, compared, minorIn } from '../cases/violation.ts';
+import { linesIn } from '../instruments/effects/compare.ts';
+import { firstWorkOf } from '../instruments/harness/deferral.ts';
+import { callsOf, entryIn } from '../instruments/harness/sampler.ts';
+import { sendIntoTrap } from '../instruments/harness/trapped.ts';
+import { brief, hasData, keyOf, type Point } from '../instruments/trace/call.ts';
+import { WAITS } from '../instruments/trace/waits.ts';
+import type { Context } from './attempts/context.ts';
+import { requestOf } from './attempts/request.ts';
 import type { AtCall, Kind } from './kind.ts';
+import { Script } from './races/script.ts';
 
 /** A worker that is cut off from its queue cannot renew its lease. */
 const CUT_OFF_SHARE = 0.5;

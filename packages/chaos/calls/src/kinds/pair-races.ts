@@ -1,14 +1,14 @@
 import { priorityOf } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
-import type { Context } from '../cases/context.ts';
 import type { Pair } from '../cases/subject.ts';
-import { NotServed } from '../harness/entry.ts';
-import { callsOf } from '../harness/sampler.ts';
-import { type Hold, holdsIn, type PairOutline } from '../races/holds.ts';
-import { learnOrders, type Orders } from '../races/orders.ts';
-import { raceOf } from '../races/race.ts';
-import { brief, type Point } from '../trace/point.ts';
+import { NotServed } from '../instruments/harness/entry.ts';
+import { callsOf } from '../instruments/harness/sampler.ts';
+import { brief, type Point } from '../instruments/trace/call.ts';
+import type { Context } from './attempts/context.ts';
 import type { AtCall, Kind } from './kind.ts';
+import { type Hold, holdsIn, type PairOutline } from './races/holds.ts';
+import { learnOrders, type Orders } from './races/orders.ts';
+import { raceOf } from './races/race.ts';
 
 const NO_HOLD_FITS =
   'they reach the server as one call, so no hold fits between them; send them one by one for the test';

@@ -1,14 +1,14 @@
-import { budgets, quotaOfStarts } from '../cases/budget.ts';
 import { type Attempt, priorityOf } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import { callSteps, type Step } from '../cases/steps.ts';
-import type { Fact } from '../effects/facts.ts';
-import { type Hold, holdsAt, writtenBy } from '../races/holds.ts';
-import { judgeStart, type Starting, stateOf } from '../start/oracle.ts';
-import { hasWrites, launch, runAll, runStage, type Stage, stagesOf } from '../start/stages.ts';
-import { brief, commonTo, hasData, type Point } from '../trace/point.ts';
-import { WAITS } from '../trace/waits.ts';
+import type { Fact } from '../instruments/effects/facts.ts';
+import { brief, commonTo, hasData, type Point } from '../instruments/trace/call.ts';
+import { WAITS } from '../instruments/trace/waits.ts';
+import { budgets, quotaOfStarts } from './attempts/budget.ts';
 import type { AtCall, Kind } from './kind.ts';
+import { type Hold, holdsAt, writtenBy } from './races/holds.ts';
+import { judgeStart, type Starting, stateOf } from './start/oracle.ts';
+import { hasWrites, launch, runAll, runStage, type Stage, stagesOf } from './start/stages.ts';
 
 /** Two stages that a deployment may run at once, with the stages before and after them. */
 interface Rivals {

@@ -1,18 +1,18 @@
-import { compared } from '../cases/alarm.ts';
 import type { Attempt, CaseSpec } from '../cases/case.ts';
-import type { Context } from '../cases/context.ts';
-import { caseRequest } from '../cases/request.ts';
 import type { Step } from '../cases/steps.ts';
 import type { Sequel } from '../cases/subject.ts';
-import { linesIn } from '../effects/compare.ts';
-import type { Line } from '../effects/masks.ts';
-import { isSent } from '../effects/roles.ts';
-import { LANES } from '../faults/inject.ts';
-import { deliverAgain } from '../faults/redelivery.ts';
-import { sendAndRest } from '../faults/write.ts';
-import { type Entry, NotServed } from '../harness/entry.ts';
-import type { Execution } from '../harness/execution.ts';
-import { callsOf, entryIn, type Reference } from '../harness/sampler.ts';
+import { compared } from '../cases/violation.ts';
+import { linesIn } from '../instruments/effects/compare.ts';
+import type { Line } from '../instruments/effects/masks.ts';
+import { isSent } from '../instruments/effects/roles.ts';
+import { type Entry, NotServed } from '../instruments/harness/entry.ts';
+import type { Execution } from '../instruments/harness/execution.ts';
+import { callsOf, entryIn, type Reference } from '../instruments/harness/sampler.ts';
+import type { Context } from './attempts/context.ts';
+import { caseRequest } from './attempts/request.ts';
+import { LANES } from './faults/inject.ts';
+import { deliverAgain } from './faults/redelivery.ts';
+import { sendAndRest } from './faults/write.ts';
 import type { Kind } from './kind.ts';
 
 /** @property usual the runs without the second delivery, or in the usual order @property later the name of the request that follows the event */

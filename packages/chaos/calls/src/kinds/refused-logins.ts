@@ -1,12 +1,12 @@
 import { groupsOf } from '@qflow/core';
-import type { Alarm } from '../cases/alarm.ts';
 import type { Attempt } from '../cases/case.ts';
-import type { Context } from '../cases/context.ts';
-import { watchConsumers } from '../faults/consumers.ts';
-import { SERIES } from '../faults/plan.ts';
-import type { Execution } from '../harness/execution.ts';
-import type { Point } from '../trace/point.ts';
-import { WAITS } from '../trace/waits.ts';
+import type { Alarm } from '../cases/violation.ts';
+import type { Execution } from '../instruments/harness/execution.ts';
+import type { Point } from '../instruments/trace/call.ts';
+import { WAITS } from '../instruments/trace/waits.ts';
+import type { Context } from './attempts/context.ts';
+import { watchConsumers } from './faults/consumers.ts';
+import { SERIES } from './faults/plan.ts';
 import type { AtCall, Kind } from './kind.ts';
 
 const linkOf = ({ caller, dependency }: Point): string => `${caller} → ${dependency}`;

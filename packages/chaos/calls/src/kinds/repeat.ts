@@ -1,11 +1,11 @@
 import type { Attempt, CaseSpec } from '../cases/case.ts';
-import { requestOf } from '../cases/request.ts';
-import { LANES } from '../faults/inject.ts';
-import { type FaultContext, faultCase, type Model, modelOf } from '../faults/model.ts';
-import { judgeRepeats } from '../faults/oracle.ts';
-import { sendAndRest } from '../faults/write.ts';
-import { entryIn } from '../harness/sampler.ts';
+import { entryIn } from '../instruments/harness/sampler.ts';
+import { requestOf } from './attempts/request.ts';
 import { quotaOfFaults } from './call-faults.ts';
+import { LANES } from './faults/inject.ts';
+import { type FaultContext, faultCase, type Model, modelOf } from './faults/model.ts';
+import { judgeRepeats } from './faults/oracle.ts';
+import { sendAndRest } from './faults/write.ts';
 import type { Kind } from './kind.ts';
 
 /** Without any fault. A request that clients repeat must count once, and the refusal of any other must leak nothing. */

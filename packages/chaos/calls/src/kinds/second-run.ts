@@ -1,12 +1,12 @@
-import { type Alarm, compared } from '../cases/alarm.ts';
 import type { Attempt, CaseSpec } from '../cases/case.ts';
-import type { Context } from '../cases/context.ts';
-import { requestOf } from '../cases/request.ts';
-import { compare } from '../effects/compare.ts';
-import { isSent } from '../effects/roles.ts';
-import { LANES_OF_COMMAND } from '../faults/command.ts';
-import { sendAndRest } from '../faults/write.ts';
-import { entryIn } from '../harness/sampler.ts';
+import { type Alarm, compared } from '../cases/violation.ts';
+import { compare } from '../instruments/effects/compare.ts';
+import { isSent } from '../instruments/effects/roles.ts';
+import { entryIn } from '../instruments/harness/sampler.ts';
+import type { Context } from './attempts/context.ts';
+import { requestOf } from './attempts/request.ts';
+import { LANES_OF_COMMAND } from './faults/command.ts';
+import { sendAndRest } from './faults/write.ts';
 import type { Kind } from './kind.ts';
 
 /** Without any fault. A scheduler may fire twice, and so do two machines with the same crontab. */

@@ -1,14 +1,14 @@
 import { groupsOf } from '@qflow/core';
 import type { Attempt } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
-import type { Context } from '../cases/context.ts';
-import { caseRequest, requestOf } from '../cases/request.ts';
-import { describeFault, inject, LANES, stepsOfRequest } from '../faults/inject.ts';
-import { faultCase, type Model, modelOf } from '../faults/model.ts';
-import { SERIES } from '../faults/plan.ts';
-import type { Scenario } from '../harness/entry.ts';
-import type { Execution } from '../harness/execution.ts';
-import { hasData, type Point } from '../trace/point.ts';
+import type { Scenario } from '../instruments/harness/entry.ts';
+import type { Execution } from '../instruments/harness/execution.ts';
+import { hasData, type Point } from '../instruments/trace/call.ts';
+import type { Context } from './attempts/context.ts';
+import { caseRequest, requestOf } from './attempts/request.ts';
+import { describeFault, inject, LANES, stepsOfRequest } from './faults/inject.ts';
+import { faultCase, type Model, modelOf } from './faults/model.ts';
+import { SERIES } from './faults/plan.ts';
 import type { AtCall, Kind } from './kind.ts';
 import { ITS_READ, type ReadModel, readModelOf } from './read-faults.ts';
 

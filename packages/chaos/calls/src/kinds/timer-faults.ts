@@ -1,15 +1,15 @@
-import type { Alarm } from '../cases/alarm.ts';
-import { quotaOfTimer } from '../cases/budget.ts';
 import { type Attempt, priorityOf } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
-import { type Context, timersBeside } from '../cases/context.ts';
-import { describeFault, inject, LANES, stepsOfRequest } from '../faults/inject.ts';
-import { type FaultContext, faultCase, type Model, modelOf } from '../faults/model.ts';
-import type { CallFault } from '../faults/plan.ts';
-import { afterSuccess } from '../faults/write.ts';
-import { NotServed } from '../harness/entry.ts';
-import type { Point } from '../trace/point.ts';
-import { meets, type Timer } from '../trace/timers.ts';
+import type { Alarm } from '../cases/violation.ts';
+import { NotServed } from '../instruments/harness/entry.ts';
+import type { Point } from '../instruments/trace/call.ts';
+import { meets, type Timer } from '../instruments/trace/timers.ts';
+import { quotaOfTimer } from './attempts/budget.ts';
+import { type Context, timersBeside } from './attempts/context.ts';
+import { describeFault, inject, LANES, stepsOfRequest } from './faults/inject.ts';
+import { type FaultContext, faultCase, type Model, modelOf } from './faults/model.ts';
+import type { CallFault } from './faults/plan.ts';
+import { afterSuccess } from './faults/write.ts';
 import type { AtCall, Kind } from './kind.ts';
 
 export const timerFaults: Kind<AtCall<{ fault: CallFault; timer: Timer }>, Model & { timers: readonly Timer[] }> = {

@@ -1,20 +1,20 @@
-import { quotaOfTimer } from '../cases/budget.ts';
 import { type Attempt, priorityOf } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
-import { type Context, timersBeside } from '../cases/context.ts';
-import { requestOf } from '../cases/request.ts';
-import type { Execution } from '../harness/execution.ts';
-import { callsOf, entryIn } from '../harness/sampler.ts';
-import { sendIntoTrap } from '../harness/trapped.ts';
-import type { Expected } from '../races/endings.ts';
-import { judgeStatuses } from '../races/errors.ts';
-import { writtenBy } from '../races/holds.ts';
-import { judgeState } from '../races/oracle.ts';
-import { Script } from '../races/script.ts';
-import { brief, hasData, type Point } from '../trace/point.ts';
-import { meets, type Timer } from '../trace/timers.ts';
-import { WAITS } from '../trace/waits.ts';
+import type { Execution } from '../instruments/harness/execution.ts';
+import { callsOf, entryIn } from '../instruments/harness/sampler.ts';
+import { sendIntoTrap } from '../instruments/harness/trapped.ts';
+import { brief, hasData, type Point } from '../instruments/trace/call.ts';
+import { meets, type Timer } from '../instruments/trace/timers.ts';
+import { WAITS } from '../instruments/trace/waits.ts';
+import { quotaOfTimer } from './attempts/budget.ts';
+import { type Context, timersBeside } from './attempts/context.ts';
+import { requestOf } from './attempts/request.ts';
 import type { AtCall, Kind } from './kind.ts';
+import type { Expected } from './races/endings.ts';
+import { judgeStatuses } from './races/errors.ts';
+import { writtenBy } from './races/holds.ts';
+import { judgeState } from './races/oracle.ts';
+import { Script } from './races/script.ts';
 
 /** Races an entry with each timer that meets its tables: either is held while the other runs. */
 export const timerRaces: Kind<AtCall<{ timer: Timer; met: readonly Point[] }>, { timers: readonly Timer[] }> = {

@@ -2,14 +2,14 @@ import { groupsOf } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
 import type { Attempt } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
-import type { Context } from '../cases/context.ts';
-import { requestOf } from '../cases/request.ts';
-import { holdBeside, nextRequest, someRead } from '../faults/stall.ts';
-import { NotServed } from '../harness/entry.ts';
-import { callsOf, entryIn } from '../harness/sampler.ts';
-import { hasData, keyOf, type Point } from '../trace/point.ts';
-import { isTurn } from '../trace/unscheduled.ts';
-import { WAITS } from '../trace/waits.ts';
+import { NotServed } from '../instruments/harness/entry.ts';
+import { callsOf, entryIn } from '../instruments/harness/sampler.ts';
+import { hasData, keyOf, type Point } from '../instruments/trace/call.ts';
+import { isTurn } from '../instruments/trace/unscheduled.ts';
+import { WAITS } from '../instruments/trace/waits.ts';
+import type { Context } from './attempts/context.ts';
+import { requestOf } from './attempts/request.ts';
+import { holdBeside, nextRequest, someRead } from './faults/stall.ts';
 import type { AtCall, Kind } from './kind.ts';
 
 const isOutside = (call: Point): boolean =>

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { followsSort } from '../code/plumbing.ts';
+import { followsSort } from '../instruments/code/plumbing.ts';
 import { foreignKeys, statements } from '../testing/probes.ts';
 import { unsortedLoopsIn } from './unsorted-locks.ts';
 

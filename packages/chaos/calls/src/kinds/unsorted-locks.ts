@@ -1,11 +1,11 @@
 import type { CaseSpec } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
-import { requestOf } from '../cases/request.ts';
 import { callSteps, requestStep, responseStep } from '../cases/steps.ts';
-import { callsOf } from '../harness/sampler.ts';
-import type { ForeignKey } from '../state/stores.ts';
-import { firstLocksIn, tableLockedBy, transactionsIn } from '../trace/locks.ts';
-import { countOf, isAmong, isSameTable, keyOf, type Point } from '../trace/point.ts';
+import { callsOf } from '../instruments/harness/sampler.ts';
+import type { ForeignKey } from '../instruments/state/stores.ts';
+import { countOf, isAmong, isSameTable, keyOf, type Point } from '../instruments/trace/call.ts';
+import { firstLocksIn, tableLockedBy, transactionsIn } from '../instruments/trace/locks.ts';
+import { requestOf } from './attempts/request.ts';
 import type { Kind } from './kind.ts';
 
 /** A statement that locks one row after another, in the order of the rows of `source` that refer to them. */

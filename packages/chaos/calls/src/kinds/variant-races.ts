@@ -1,18 +1,18 @@
 import { groupsOf } from '@qflow/core';
-import type { Context } from '../cases/context.ts';
 import type { Pair } from '../cases/subject.ts';
-import { type Fact, nameOfFact, STEP } from '../effects/facts.ts';
-import { alone } from '../harness/entry.ts';
-import { isJob } from '../harness/profile.ts';
-import { callsOf, entryIn } from '../harness/sampler.ts';
-import type { Orders } from '../races/orders.ts';
-import { raceOf } from '../races/race.ts';
-import { withNeighbours, withReversedLists, withSwapped } from '../races/varied-text.ts';
-import { isStartedByRun } from '../state/dependencies.ts';
-import type { Change } from '../state/stores.ts';
-import { hasData } from '../trace/point.ts';
+import { type Fact, nameOfFact, STEP } from '../instruments/effects/facts.ts';
+import { alone } from '../instruments/harness/entry.ts';
+import { isJob } from '../instruments/harness/profile.ts';
+import { callsOf, entryIn } from '../instruments/harness/sampler.ts';
+import { isStartedByRun } from '../instruments/state/dependencies.ts';
+import type { Change } from '../instruments/state/stores.ts';
+import { hasData } from '../instruments/trace/call.ts';
+import type { Context } from './attempts/context.ts';
 import type { Kind } from './kind.ts';
 import { learnPairs, type RaceSpec, specsOfPairs } from './pair-races.ts';
+import type { Orders } from './races/orders.ts';
+import { raceOf } from './races/race.ts';
+import { withNeighbours, withReversedLists, withSwapped } from './races/varied-text.ts';
 
 /** So many numbers of a request are tried as its index. */
 const MOST_NUMBERS = 3;

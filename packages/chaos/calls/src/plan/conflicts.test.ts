@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { Change } from '../state/stores.ts';
+import type { Change } from '../instruments/state/stores.ts';
+import { rowOf } from '../testing/exchanges.ts';
 import { probeOn, rowsWith } from '../testing/probes.ts';
-import { rowOf } from '../testing/tape.ts';
 import { accessOf, type Conflict, conflictOf, haveCommonRow, ranked } from './conflicts.ts';
 
 const rows = rowsWith({ carts: [{ id: 1 }, { id: 2 }], users: [{ id: 7 }] }, 'lines.cart_id carts');

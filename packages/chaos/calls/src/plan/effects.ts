@@ -1,13 +1,13 @@
 import { groupsOf } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
-import { isIdColumn, withKeylessUpdates } from '../effects/facts.ts';
-import { spelt, Times, withTokens } from '../effects/generated.ts';
-import { columnName, tableOf } from '../effects/names.ts';
-import type { Written } from '../harness/entry.ts';
-import type { Exchange } from '../model/exchange.ts';
-import { jsonIn } from '../recording/message.ts';
-import type { Change } from '../state/stores.ts';
-import { isAmong } from '../trace/point.ts';
+import { isIdColumn, withKeylessUpdates } from '../instruments/effects/facts.ts';
+import { spelt, Times, withTokens } from '../instruments/effects/generated.ts';
+import { columnName, tableOf } from '../instruments/effects/names.ts';
+import type { Written } from '../instruments/harness/entry.ts';
+import { jsonIn } from '../instruments/http/message.ts';
+import type { Change } from '../instruments/state/stores.ts';
+import { isAmong } from '../instruments/trace/call.ts';
+import type { Exchange } from './model/exchange.ts';
 
 const VERBS = ['adds', 'removes', 'changes', 'raises', 'lowers', 'calls'] as const;
 

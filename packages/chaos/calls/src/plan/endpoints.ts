@@ -1,10 +1,10 @@
 import { groupsOf } from '@qflow/core';
-import type { Exchange, Write } from '../model/exchange.ts';
-import { isSuccess } from '../model/exchange.ts';
-import { mayOnlyQuery } from '../model/invocation.ts';
-import type { Obstacle } from '../model/untested.ts';
-import { withStars } from '../recording/routes.ts';
-import { isSameTable } from '../trace/point.ts';
+import { withStars } from '../instruments/http/routes.ts';
+import { isSameTable } from '../instruments/trace/call.ts';
+import type { Exchange, Write } from './model/exchange.ts';
+import { isSuccess } from './model/exchange.ts';
+import { mayOnlyQuery } from './model/invocation.ts';
+import type { Obstacle } from './model/untested.ts';
 
 /** Reads are looked for among so many requests on either side of a write. */
 const NEAR = 40;

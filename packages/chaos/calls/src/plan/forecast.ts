@@ -1,13 +1,13 @@
 import type { Application } from '@qflow/systems';
-import type { Sample } from '../harness/sampler.ts';
+import type { Sample } from '../instruments/harness/sampler.ts';
 import { kinds } from '../kinds/catalogue.ts';
 import type { Outline, Suite } from '../kinds/kind.ts';
 import { outlineOf } from '../kinds/kind.ts';
-import type { Exchange } from '../model/exchange.ts';
-import { isSuccess } from '../model/exchange.ts';
-import type { PairOutline } from '../races/holds.ts';
+import type { PairOutline } from '../kinds/races/holds.ts';
+import { MOST_LOANS } from './cross-test-pairs.ts';
 import type { Job } from './jobs.ts';
-import { MOST_LOANS } from './loans.ts';
+import type { Exchange } from './model/exchange.ts';
+import { isSuccess } from './model/exchange.ts';
 import type { Paths } from './paths.ts';
 import type { Planner } from './planner.ts';
 

@@ -1,10 +1,12 @@
 import { groupsOf } from '@qflow/core';
-import type { Exchange, Write } from '../model/exchange.ts';
-import { type Loan, MOST_LOANS } from './loans.ts';
+import { type Loan, MOST_LOANS } from './cross-test-pairs.ts';
+import type { Exchange, Write } from './model/exchange.ts';
 import type { Pairing } from './partners.ts';
 import type { Path } from './paths.ts';
 import type { Plan } from './plan.ts';
-import { MOST_TRIES } from './probes.ts';
+
+/** So many tests are tried for a path that gets no verdict. */
+export const MOST_TRIES = 3;
 
 /** A request of another test, to be tried as a partner. */
 export interface Borrowing {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { Change } from '../state/stores.ts';
-import { rowOf } from '../testing/tape.ts';
-import type { Statement } from '../trace/statement.ts';
+import type { Change } from '../instruments/state/stores.ts';
+import type { Statement } from '../instruments/trace/statement.ts';
+import { rowOf } from '../testing/exchanges.ts';
 import { Usage } from './noise.ts';
 
 const NOW = new Date().toISOString();

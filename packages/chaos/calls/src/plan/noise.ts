@@ -1,14 +1,14 @@
 import { groupsOf } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
-import { isIdColumn } from '../effects/facts.ts';
-import { columnName, isNamedAmount, tableOf } from '../effects/names.ts';
-import { isStamp, type Noise } from '../effects/noise.ts';
-import type { Exchange } from '../model/exchange.ts';
-import { jsonIn } from '../recording/message.ts';
-import type { Change } from '../state/stores.ts';
-import { isAmong } from '../trace/point.ts';
-import type { Statement } from '../trace/statement.ts';
+import { isIdColumn } from '../instruments/effects/facts.ts';
+import { columnName, isNamedAmount, tableOf } from '../instruments/effects/names.ts';
+import { isStamp, type Noise } from '../instruments/effects/noise.ts';
+import { jsonIn } from '../instruments/http/message.ts';
+import type { Change } from '../instruments/state/stores.ts';
+import { isAmong } from '../instruments/trace/call.ts';
+import type { Statement } from '../instruments/trace/statement.ts';
 import { changedCells, isTime } from './effects.ts';
+import type { Exchange } from './model/exchange.ts';
 
 // The statements of all endpoints tell which writes may be noise, and the rows of a few requests then have to confirm it.
 // In doubt a write counts as data, since noise fails no run.

@@ -1,8 +1,8 @@
 import type { EndpointResult, KnownTraffic, PathResult } from '@qflow/core';
-import type { Exchange } from '../model/exchange.ts';
-import type { Obstacle } from '../model/untested.ts';
-import type { ForeignKey } from '../state/stores.ts';
+import type { ForeignKey } from '../instruments/state/stores.ts';
 import type { Traffic } from './endpoints.ts';
+import type { Exchange } from './model/exchange.ts';
+import type { Obstacle } from './model/untested.ts';
 import type { Usage } from './noise.ts';
 import type { Path, Paths } from './paths.ts';
 

@@ -1,10 +1,10 @@
 import { groupsOf } from '@qflow/core';
-import type { Exchange, Write } from '../model/exchange.ts';
+import { type Loan, loansIn } from './cross-test-pairs.ts';
 import type { Filter } from './filter.ts';
-import { type Loan, loansIn } from './loans.ts';
-import { type Meeting, meetingsIn } from './meetings.ts';
+import type { Exchange, Write } from './model/exchange.ts';
 import type { Observed } from './observed.ts';
 import { isWeak, type Path } from './paths.ts';
+import { type Meeting, meetingsIn } from './request-pairs.ts';
 
 /** Two requests that have followed each other, and the place where they race. */
 export interface Pairing {

@@ -2,11 +2,11 @@ import { KnownTraffic } from '@qflow/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { identitiesOf } from '../cases/case-id.ts';
-import { tapeOf } from '../testing/tape.ts';
+import { samplesOfTraffic } from '../sources/traffic/samples.ts';
+import { tapeOf } from '../testing/exchanges.ts';
 import { Effects } from './effects.ts';
 import { Traffic } from './endpoints.ts';
 import { type Choice, Paths } from './paths.ts';
-import { samplesOfTraffic } from './traffic-samples.ts';
 
 function pathsOf(lines: readonly string[], choice: Choice = {}) {
   const tape = tapeOf(...lines);

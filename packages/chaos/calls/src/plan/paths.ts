@@ -1,10 +1,10 @@
 import type { KnownTraffic } from '@qflow/core';
 import { groupsOf } from '@qflow/core';
 import { digestOf } from '../cases/case-id.ts';
-import type { Exchange, Write } from '../model/exchange.ts';
-import { matchesEndpoint } from '../recording/routes.ts';
+import { matchesEndpoint } from '../instruments/http/routes.ts';
 import type { Effects } from './effects.ts';
 import type { Endpoint, Traffic } from './endpoints.ts';
+import type { Exchange, Write } from './model/exchange.ts';
 
 const UPKEEP = 'changes only caches or queues';
 const ID_DIGITS = 6;

@@ -1,5 +1,5 @@
-import type { Obstacle } from '../model/untested.ts';
 import type { Filter } from './filter.ts';
+import type { Obstacle } from './model/untested.ts';
 import type { Observed, Planned } from './observed.ts';
 import { type Partners, partnersIn } from './partners.ts';
 import type { Path } from './paths.ts';

@@ -1,7 +1,7 @@
 import type { CaseSelection } from '@qflow/core';
 import { describe, expect, test } from 'vitest';
-import { budgets } from '../cases/budget.ts';
 import type { CaseSpec } from '../cases/case.ts';
+import { budgets } from '../kinds/attempts/budget.ts';
 import { callFaults } from '../kinds/call-faults.ts';
 import { kills } from '../kinds/kills.ts';
 import type { Kind, Outline } from '../kinds/kind.ts';

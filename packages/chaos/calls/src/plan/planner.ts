@@ -1,9 +1,9 @@
 import type { CaseResult, CaseSelection } from '@qflow/core';
 import { groupsOf } from '@qflow/core';
-import type { Budget } from '../cases/budget.ts';
 import type { CaseSpec } from '../cases/case.ts';
 import { identitiesOf } from '../cases/case-id.ts';
-import type { CaseLog } from '../harness/case-log.ts';
+import type { CaseLog } from '../instruments/harness/case-log.ts';
+import type { Budget } from '../kinds/attempts/budget.ts';
 import type { Ability, Kind, Suite } from '../kinds/kind.ts';
 
 /** The part of a source that decides on the plan. */

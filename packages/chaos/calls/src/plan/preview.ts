@@ -1,7 +1,7 @@
 import { groupsOf } from '@qflow/core';
-import type { Obstacle } from '../model/untested.ts';
 import { describeForecast, type Forecast, sumOf } from './forecast.ts';
 import { type Job, jobsOf } from './jobs.ts';
+import type { Obstacle } from './model/untested.ts';
 import type { Observed } from './observed.ts';
 import type { Plan, Row } from './plan.ts';
 

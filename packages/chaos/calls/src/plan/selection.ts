@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import type { Changes } from '../changes/changes.ts';
+import type { Changes } from '../instruments/changes/changes.ts';
+import { matchesEndpoint } from '../instruments/http/routes.ts';
 import type { Suite } from '../kinds/kind.ts';
-import { matchesEndpoint } from '../recording/routes.ts';
 
 const QUICK_MS = 30_000;
 

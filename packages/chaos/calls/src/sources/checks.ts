@@ -8,9 +8,9 @@ import {
   WHOLE_TRAFFIC,
   whyUntested,
 } from '@qflow/core';
-import { AFFECTED_EVENT, type Affected } from '../harness/since.ts';
+import { AFFECTED_EVENT, type Affected } from '../instruments/harness/since.ts';
 import { isOfPart, isWanted, type Selection } from '../plan/selection.ts';
-import { WARNING_EVENT } from '../recording/record.ts';
+import { WARNING_EVENT } from './traffic/recorder/record.ts';
 
 export const FAILED_TESTS_EVENT = 'own-tests-failed';
 

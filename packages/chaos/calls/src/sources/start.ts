@@ -1,12 +1,12 @@
-import { budgets } from '../cases/budget.ts';
 import { CaseRunner } from '../engine/run-cases.ts';
 import { abilitiesOfServer } from '../engine/source.ts';
-import { type Instruments, observing } from '../harness/instruments.ts';
-import { Sampler } from '../harness/sampler.ts';
+import { type Instruments, observing } from '../instruments/harness/instruments.ts';
+import { Sampler } from '../instruments/harness/sampler.ts';
+import { budgets } from '../kinds/attempts/budget.ts';
 import { kindsOfStart } from '../kinds/catalogue.ts';
 import { casesOf, outlineOf, type Suite } from '../kinds/kind.ts';
+import { FIELDS_OF_ATTEMPT } from '../kinds/start/oracle.ts';
 import { Planner } from '../plan/planner.ts';
-import { FIELDS_OF_ATTEMPT } from '../start/oracle.ts';
 import { entriesOf } from './operations/entries.ts';
 
 /** Runs the cases of the first start. It has no entry, so it needs neither a profile nor later phases. */

@@ -1,10 +1,10 @@
 import type { TracedCall } from '@qflow/core';
-import { summaryOf } from '../model/exchange.ts';
-import { footprintOf } from '../model/footprint.ts';
-import type { Probe } from '../model/observation.ts';
-import { Rows } from '../model/rows.ts';
-import type { Change, ForeignKey } from '../state/stores.ts';
-import type { Point } from '../trace/point.ts';
+import type { Change, ForeignKey } from '../instruments/state/stores.ts';
+import type { Point } from '../instruments/trace/call.ts';
+import { summaryOf } from '../plan/model/exchange.ts';
+import { footprintOf } from '../plan/model/footprint.ts';
+import { Rows } from '../plan/model/rows.ts';
+import type { Probe } from '../sources/tests/observation.ts';
 import { calls } from './shorthand.ts';
 
 type Cells = { readonly id: number | string } & Readonly<Record<string, unknown>>;

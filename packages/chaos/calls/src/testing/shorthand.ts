@@ -1,8 +1,8 @@
-import { factOfRead, factsOf } from '../effects/facts.ts';
-import { Times } from '../effects/generated.ts';
-import { httpStatus } from '../entries/http.ts';
-import type { Change } from '../state/stores.ts';
-import type { Point } from '../trace/point.ts';
+import { httpStatus } from '../engine/entries/http.ts';
+import { factOfRead, factsOf } from '../instruments/effects/facts.ts';
+import { Times } from '../instruments/effects/generated.ts';
+import type { Change } from '../instruments/state/stores.ts';
+import type { Point } from '../instruments/trace/call.ts';
 
 /** Words that end in 0 are of an earlier run; any other has its last digit as its label. */
 export const word = (digit: string): string => `qc00000000000${digit}`;

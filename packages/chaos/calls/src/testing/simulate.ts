@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { History, NodeEvent } from '@qflow/checkers';
 import { type CaseFinding, type CaseRun, caseEvents, casesIn, valuesOfEvents } from '@qflow/core';
 import { onTestFinished } from 'vitest';
-import { type Instruments, instrumentsOf } from '../harness/instruments.ts';
+import { type Instruments, instrumentsOf } from '../instruments/harness/instruments.ts';
 import { testOperation } from '../sources/operations/operations.ts';
 import { testStart } from '../sources/start.ts';
 import { type Program, type Request, SimulatedApplication } from './simulated-application.ts';

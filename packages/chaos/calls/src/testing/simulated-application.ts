@@ -2,7 +2,7 @@ import type { NodeEvent } from '@qflow/checkers';
 import { type CaseRun, type HistoryRecorder, type PlannedOperation, REFUSED } from '@qflow/core';
 import { EXPIRING } from '@qflow/protocols/readers';
 import { type Application, applicationOf, httpSystem, type Use } from '@qflow/systems';
-import type { OpenStore } from '../state/stores.ts';
+import type { OpenStore } from '../instruments/state/stores.ts';
 import { ADVISORY, Data, keyShapeOf, type Row, Session } from './simulated-session.ts';
 import { SimulatedTap } from './simulated-tap.ts';
 import { VirtualTime } from './virtual-time.ts';

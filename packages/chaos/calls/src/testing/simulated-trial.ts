@@ -1,6 +1,6 @@
 import { type FirstRequest, type ItemOperation, type Use, useOf } from '@qflow/systems';
-import { sendUse } from '../entries/operation.ts';
-import type { Instruments } from '../harness/instruments.ts';
+import { sendUse } from '../engine/entries/operation.ts';
+import type { Instruments } from '../instruments/harness/instruments.ts';
 import { entriesOf } from '../sources/operations/entries.ts';
 
 /** Sends each operation once, as a run does before any experiment. */

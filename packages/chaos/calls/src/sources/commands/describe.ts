@@ -1,8 +1,8 @@
-import type { Instruments } from '../../harness/instruments.ts';
+import type { Instruments } from '../../instruments/harness/instruments.ts';
 import { kindsOfCommands } from '../../kinds/commands.ts';
 import { outlineOf, type Suite } from '../../kinds/kind.ts';
-import { explain, obstacleOf } from '../../model/untested.ts';
 import { describeForecast, type Forecast, forecastOf } from '../../plan/forecast.ts';
+import { explain, obstacleOf } from '../../plan/model/untested.ts';
 import type { Planner } from '../../plan/planner.ts';
 import { effectOf, findWork, type Moment } from './search.ts';
 import { isSkipped, pairWithItself, pairWithRequest } from './subjects.ts';

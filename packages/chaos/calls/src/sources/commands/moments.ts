@@ -1,10 +1,10 @@
-import type { Entry, Origin } from '../../harness/entry.ts';
-import type { Instruments } from '../../harness/instruments.ts';
-import type { Recording } from '../../observe/recording.ts';
-import { checkpointOrigin } from '../../origins/checkpoint.ts';
-import type { Checkpoint, Timeline } from '../../rewind/timeline.ts';
-import { Replayer } from '../../sandbox/replayer.ts';
+import { checkpointOrigin } from '../../engine/origins/checkpoint.ts';
+import { Replayer } from '../../engine/replay/replayer.ts';
+import type { Entry, Origin } from '../../instruments/harness/entry.ts';
+import type { Instruments } from '../../instruments/harness/instruments.ts';
+import type { Checkpoint, Timeline } from '../../instruments/rewind/timeline.ts';
 import { entriesOf } from '../operations/entries.ts';
+import type { Recording } from '../traffic/recording.ts';
 import type { Moment } from './search.ts';
 
 /** The state before each recorded write, and the last one. It must come before the first rewind. */

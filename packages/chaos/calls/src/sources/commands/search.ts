@@ -1,16 +1,16 @@
 import { groupsOf } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
 import { whyUnguarded } from '@qflow/systems';
-import { type CommandReply, commandEntry } from '../../entries/command.ts';
-import type { Entry, Origin } from '../../harness/entry.ts';
-import type { Instruments } from '../../harness/instruments.ts';
-import { Unanswered } from '../../harness/outside-calls.ts';
-import { Untested } from '../../model/untested.ts';
+import { type CommandReply, commandEntry } from '../../engine/entries/command.ts';
+import type { Entry, Origin } from '../../instruments/harness/entry.ts';
+import type { Instruments } from '../../instruments/harness/instruments.ts';
+import { Unanswered } from '../../instruments/harness/outside-calls.ts';
+import type { Change } from '../../instruments/state/stores.ts';
+import { hasData, isAmong, type Point } from '../../instruments/trace/call.ts';
+import { meets } from '../../instruments/trace/timers.ts';
+import { WAITS } from '../../instruments/trace/waits.ts';
 import { changedCells } from '../../plan/effects.ts';
-import type { Change } from '../../state/stores.ts';
-import { hasData, isAmong, type Point } from '../../trace/point.ts';
-import { meets } from '../../trace/timers.ts';
-import { WAITS } from '../../trace/waits.ts';
+import { Untested } from '../../plan/model/untested.ts';
 
 /** Each state costs a run. The search goes on to `withoutWork` while none has given the command work. */
 const MOST_STATES = { usual: 16, withoutWork: 48 };

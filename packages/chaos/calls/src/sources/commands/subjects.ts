@@ -1,13 +1,13 @@
 import type { Pair, Subject } from '../../cases/subject.ts';
 import type { Coverage } from '../../engine/coverage.ts';
 import type { Deadline } from '../../engine/deadline.ts';
-import { pathIdOf } from '../../entries/command.ts';
-import { titleOfCommand } from '../../harness/commands.ts';
-import { alone } from '../../harness/entry.ts';
-import type { Instruments } from '../../harness/instruments.ts';
-import { obstacleOf } from '../../model/untested.ts';
+import { pathIdOf } from '../../engine/entries/command.ts';
+import { titleOfCommand } from '../../instruments/harness/commands.ts';
+import { alone } from '../../instruments/harness/entry.ts';
+import type { Instruments } from '../../instruments/harness/instruments.ts';
+import { matchesEndpoint } from '../../instruments/http/routes.ts';
 import type { Filter } from '../../plan/filter.ts';
-import { matchesEndpoint } from '../../recording/routes.ts';
+import { obstacleOf } from '../../plan/model/untested.ts';
 import { effectOf, findWork, type Moment, type Probe } from './search.ts';
 
 export const isSkipped = ({ application }: Instruments, command: string): boolean =>

@@ -1,8 +1,8 @@
 import { groupsOf } from '@qflow/core';
-import { type Fact, STEP } from '../../effects/facts.ts';
-import { isListed, isNamedMessage, isNamedNote, isNamedRecord, tableOf } from '../../effects/names.ts';
-import { isSent } from '../../effects/roles.ts';
-import type { Sampling } from '../../harness/sampler.ts';
+import { type Fact, STEP } from '../../instruments/effects/facts.ts';
+import { isListed, isNamedMessage, isNamedNote, isNamedRecord, tableOf } from '../../instruments/effects/names.ts';
+import { isSent } from '../../instruments/effects/roles.ts';
+import type { Sampling } from '../../instruments/harness/sampler.ts';
 
 const MOST_NAMES = 12;
 

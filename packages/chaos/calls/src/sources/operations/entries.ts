@@ -1,12 +1,12 @@
 import type { Json } from '@qflow/checkers';
 import { groupsOf } from '@qflow/core';
 import { type Application, holesIn, type ItemOperation, leavesOf, operationNamed } from '@qflow/systems';
-import type { OperationEntry } from '../../entries/operation.ts';
-import { redeliveryOf, routeOf } from '../../entries/webhooks.ts';
-import type { Entry } from '../../harness/entry.ts';
-import type { Instruments } from '../../harness/instruments.ts';
-import { type Item, itemOrigin } from '../../origins/item.ts';
-import { partsOf, withSwapped } from '../../races/varied-text.ts';
+import type { OperationEntry } from '../../engine/entries/operation.ts';
+import { redeliveryOf, routeOf } from '../../engine/entries/webhooks.ts';
+import { type Item, itemOrigin } from '../../engine/origins/item.ts';
+import type { Entry } from '../../instruments/harness/entry.ts';
+import type { Instruments } from '../../instruments/harness/instruments.ts';
+import { partsOf, withSwapped } from '../../kinds/races/varied-text.ts';
 
 export interface Written extends OperationEntry {
   /** The operations that come first on its item. */

@@ -1,11 +1,11 @@
 import { type Application, canSend, holesIn, holesOf, type ItemOperation, useOf } from '@qflow/systems';
 import type { Pair, Sequel } from '../../cases/subject.ts';
-import type { Entry } from '../../harness/entry.ts';
-import type { Instruments } from '../../harness/instruments.ts';
-import { callsOf, type Reference, type Sampling } from '../../harness/sampler.ts';
-import { itemOrigin } from '../../origins/item.ts';
-import { isSameTable, type Point } from '../../trace/point.ts';
-import { meets } from '../../trace/timers.ts';
+import { itemOrigin } from '../../engine/origins/item.ts';
+import type { Entry } from '../../instruments/harness/entry.ts';
+import type { Instruments } from '../../instruments/harness/instruments.ts';
+import { callsOf, type Reference, type Sampling } from '../../instruments/harness/sampler.ts';
+import { isSameTable, type Point } from '../../instruments/trace/call.ts';
+import { meets } from '../../instruments/trace/timers.ts';
 import { readOf, variantOf, type Written } from './entries.ts';
 
 /** @property first is `entry`, or its variant for an item that has been through `prefix` */

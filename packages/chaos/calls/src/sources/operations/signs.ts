@@ -1,12 +1,12 @@
 import type { TracedCall } from '@qflow/core';
 import { canSend, type FirstRequest, openSession, type Use } from '@qflow/systems';
 import type { Signs } from '../../cases/subject.ts';
-import { useIn } from '../../entries/operation.ts';
-import { type Instruments, openStores } from '../../harness/instruments.ts';
-import { prepare } from '../../origins/item.ts';
-import { resultOf } from '../../start/first-use.ts';
-import type { Change } from '../../state/stores.ts';
-import { isSameTable } from '../../trace/point.ts';
+import { useIn } from '../../engine/entries/operation.ts';
+import { prepare } from '../../engine/origins/item.ts';
+import { type Instruments, openStores } from '../../instruments/harness/instruments.ts';
+import type { Change } from '../../instruments/state/stores.ts';
+import { isSameTable } from '../../instruments/trace/call.ts';
+import { resultOf } from '../../kinds/start/first-use.ts';
 import { readOf, type Written } from './entries.ts';
 
 /**

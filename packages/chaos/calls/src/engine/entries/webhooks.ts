@@ -1,0 +1,40 @@
+import type { Application } from '@qflow/systems';
+import type { Entry } from '../../instruments/harness/entry.ts';
+import type { Instruments } from '../../instruments/harness/instruments.ts';
+import { matchesEndpoint } from '../../instruments/http/routes.ts';
+
+const ofPath = /(^|[^a-z])((web)?hooks?|ipn|callbacks?)([^a-z]|$)/i;
+const ofHeader = /signature|hmac|webhook|^svix-|-(delivery|event)(-id)?$|^ce-id$/i;
+
+/**
+ * Whether the sender of a request repeats it. A login marks an API that only manages webhooks.
+ * @param names those by which `redelivered` may know it, the last with its method and its path
+ */
+export function redeliveryOf(
+  { requests }: Pick<Application, 'requests'>,
+  names: readonly string[],
+  headers: readonly string[],
+): Entry['redelivery'] {
+  if (names.some((name) => matchesEndpoint(requests.redelivered ?? [], name))) return 'declared';
+  const route = names.at(-1)!;
+  if (!route.startsWith('POST ')) return undefined;
+  const hasLogin = headers.some((header) => /^(authorization|cookie|x-api-key)$/i.test(header));
+  const [isNamed, isSigned] = [ofPath.test(route), headers.some((header) => ofHeader.test(header))];
+  return (hasLogin ? isNamed && isSigned : isNamed || isSigned) ? 'suspected' : undefined;
+}
+
+export const routeOf = (method: string, url: string): string => `${method} ${url.split('?')[0]}`;
+
+/** A misspelt name would leave its webhook untested without a word. @param endpoints those that the run has seen */
+export function listUnknownWebhooks({ application, run, log }: Instruments, endpoints: readonly string[]): void {
+  const written = application.operations.flatMap(({ name, write }) => [name, routeOf(write.method, write.path)]);
+  for (const pattern of application.requests.redelivered ?? []) {
+    if ([...new Set(endpoints), ...written].some((name) => matchesEndpoint([pattern], name))) continue;
+    const [what, why] = [
+      `"${pattern}" of "redelivered"`,
+      'no request of this run has that name; --try lists the names',
+    ];
+    log.leaveOut(what, why);
+    run.tell?.(`Warning: ${what} is not tested, since ${why}`);
+  }
+}

@@ -1,0 +1,25 @@
+import type { Noise } from '../../instruments/effects/noise.ts';
+import type { Instruments } from '../../instruments/harness/instruments.ts';
+import type { Timeline } from '../../instruments/rewind/timeline.ts';
+import type { Traffic } from '../../plan/endpoints.ts';
+import type { Exchange } from '../../plan/model/exchange.ts';
+import type { Path, Paths } from '../../plan/paths.ts';
+
+/** Requests with their checkpoints: a whole recording, or the replays in one paused test. */
+export interface Replayable {
+  readonly instruments: Instruments;
+  readonly traffic: Traffic;
+  readonly timeline: Timeline;
+  readonly noise: Noise;
+  readonly paths: Record<
+    'of' | 'nearestTo',
+    (one: Exchange) => Pick<Path, 'id' | 'name' | 'title' | 'sample'> | undefined
+  > &
+    Pick<Paths, 'isSkipped'>;
+  /** Whether other reads make the changes of this read too. */
+  isHabit(read: Exchange): boolean;
+  /** Written in the background while the traffic ran. */
+  readonly tablesOfJobs?: readonly string[];
+  /** Puts the memory of the application back, before each rewind. */
+  readonly reset?: () => Promise<void>;
+}

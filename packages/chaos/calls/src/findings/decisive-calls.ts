@@ -1,0 +1,173 @@
+import type { Step } from '../cases/steps.ts';
+import { isAmong, keyOf, type Point } from '../instruments/trace/call.ts';
+import { deadlockIn, faultedLane, isRace, type Sighting } from './occurrence.ts';
+import { conditionOf } from './traits.ts';
+import { harmfulFailureIn, writesAny, wrongRowsIn } from './wrong-rows.ts';
+
+const LETTERS = 'AB';
+
+/** One of the few calls that explain a finding. */
+export interface Decisive {
+  readonly step: Step;
+  /** Its part in the finding, as a sentence. */
+  readonly remark: string;
+  readonly isCheck: boolean;
+}
+
+type Candidate = readonly [step: Step | undefined, remark: (step: Step) => string, isCheck?: true];
+
+/** The first is the place to change: the check that has lost a race, or the write outside the transaction. */
+export function decisiveCalls(sighting: Sighting): readonly Decisive[] {
+  const { alarm, steps } = sighting;
+  if (alarm.rule === 'unsorted-locks') {
+    const step = steps.find(({ call }) => call !== undefined && keyOf(call) === keyOf(alarm.lock))!;
+    return [{ step, remark: 'Each pass locks a further row here.', isCheck: false }];
+  }
+  const candidates = isRace(sighting) ? ofRace(sighting) : ofFault(sighting);
+  return candidates.flatMap(([step, remark, isCheck = false], place) =>
+    step === undefined || candidates.findIndex(([other]) => other === step) < place
+      ? []
+      : { step, remark: remark(step), isCheck },
+  );
+}
+
+function aroundFault(sighting: Sighting) {
+  const { steps } = sighting;
+  const faultAt = Math.max(
+    0,
+    steps.findIndex(({ kind }) => kind === 'fault'),
+  );
+  const before = steps.slice(0, faultAt);
+  const faulted = before.findLast(({ call, lane }) => call !== undefined && lane === faultedLane(sighting));
+  return { before, faulted, fault: steps[faultAt], after: steps.slice(faultAt) };
+}
+
+/** The tables that a call writes, without change logs and stamps. */
+function dataWrittenBy({ writes }: Point, { subject }: Sighting): readonly string[] {
+  const { logs = [], stamps = [] } = subject?.noise ?? {};
+  const data = writes.filter((table) => !isAmong(table, logs));
+  return data.filter((table) => !stamps.some((one) => isAmong(one.table, [table])));
+}
+
+/** The write among these steps that has most to do with the damage. @param tables those of the check */
+function writeAmong(steps: readonly Step[], sighting: Sighting, tables: readonly string[] = []): Step | undefined {
+  const damage = wrongRowsIn(sighting);
+  const writes = steps.filter(({ call }) => call?.kind === 'write' && !call.isEmpty);
+  return (
+    writes.find(({ call }) => writesAny(call!, damage)) ??
+    // The row of a call to another service is named by its shape.
+    writes.find(({ call }) => damage.some(({ table }) => table === call!.shape)) ??
+    writes.findLast(({ call }) => call!.writes.some((table) => isAmong(table, tables))) ??
+    writes.find(({ call }) => dataWrittenBy(call!, sighting).length > 0) ??
+    writes[0]
+  );
+}
+
+function ofRace(sighting: Sighting): readonly Candidate[] {
+  const { steps } = sighting;
+  const { faulted, after } = aroundFault(sighting);
+  const damage = wrongRowsIn(sighting);
+  const failed = harmfulFailureIn(sighting);
+  const lastWrite = steps.findLast(({ call }) => call?.isDurable && writesAny(call, damage));
+  const suspect = (failed ?? lastWrite)?.lane ?? faultedLane(sighting);
+  // After the release both requests run, so the trace may have their last writes in either order.
+  const check = checkIn(sighting, suspect) ?? (failed ? undefined : checkIn(sighting, 1 - suspect));
+  const loser = check?.lane ?? suspect;
+  const tables = (check ?? faulted)?.call?.touches;
+  const isOfLoser = ({ lane }: Step): boolean => lane === loser;
+  const own = (step: Step): string => LETTERS[step.lane]!;
+  const other = (step: Step): string => LETTERS[1 - step.lane]!;
+  const writes = (step: Step): string => `${own(step)} writes here.`;
+  return [
+    ...deadlockIn(sighting).map(
+      (one): Candidate => [one, (step) => `${own(step)} waits here for a lock of ${other(step)}.`],
+    ),
+    [check, (step) => `${own(step)} reads here, before ${other(step)} has written.`, true],
+    [failed, (step) => `${own(step)} fails here.`],
+    [failed ? undefined : writeAmong(after.filter(isOfLoser), sighting, tables), writes],
+    [check ? undefined : faulted, (step) => `${own(step)} pauses after this call, while ${other(step)} runs.`],
+    [
+      after.find(
+        (step) => isOfLoser(step) && step.call?.kind === 'write' && step.call.isEmpty && writesAny(step.call, damage),
+      ),
+      (step) => `The write of ${own(step)} finds no row here.`,
+    ],
+    [
+      writeAmong(
+        steps.filter((step) => !isOfLoser(step)),
+        sighting,
+        tables,
+      ),
+      writes,
+    ],
+  ];
+}
+
+/** The read on which the loser of a race has acted, although the other request was about to change its result. */
+function checkIn(sighting: Sighting, loser: number): Step | undefined {
+  const { steps, alarm } = sighting;
+  const commits = steps.filter(({ lane, call }) => lane !== loser && call?.isDurable);
+  const isOvertaken = (step: Step, table: string): boolean =>
+    commits.some((commit) => steps.indexOf(commit) > steps.indexOf(step) && isAmong(table, commit.call!.writes));
+  const own = steps.filter(({ lane, call }) => lane === loser && call?.kind === 'read');
+  // A request that has locked a row goes by that read, which is never stale.
+  const locked = own.flatMap(({ call }) => (/ for (no key )?update\b/.test(call!.shape) ? call!.touches : []));
+  const reads = own.filter(({ call }) => !isAmong(call!.touches[0] ?? '', locked));
+  const likeliestFirst = [
+    harmfulFailureIn(sighting)?.call?.writes ?? [],
+    alarm.rule === 'both-accepted' ? conditionOf(sighting, loser).slice(0, 1) : [],
+    wrongRowsIn(sighting).map(({ table }) => table),
+    commits.flatMap(({ call }) => dataWrittenBy(call!, sighting)),
+  ];
+  // A save overwrites a row with the values that it has fetched, and a test for existence fetches none.
+  const overwritten =
+    alarm.rule === 'both-accepted' ? [] : wrongRowsIn(sighting).filter(({ kind }) => kind === 'changed');
+  const isSourceOfSave = ({ call }: Step): boolean =>
+    overwritten.some(({ table }) => isAmong(table, call!.touches)) && !call!.shape.startsWith('select ? ');
+  for (const tables of likeliestFirst) {
+    const stale = reads.filter((step) =>
+      tables.some((one) => isAmong(one, step.call!.touches) && isOvertaken(step, one)),
+    );
+    // A join touches many tables, and is mostly about its first.
+    const direct = stale.filter(({ call }) => isAmong(call!.touches[0]!, tables));
+    const found = direct.findLast(isSourceOfSave) ?? direct.at(-1) ?? stale.at(-1);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+function ofFault(sighting: Sighting): readonly Candidate[] {
+  const { alarm, steps, requests } = sighting;
+  const { before, faulted, fault, after } = aroundFault(sighting);
+  // Some applications begin each request with CREATE TABLE IF NOT EXISTS.
+  const commits = before.filter(
+    ({ call }) => call?.isDurable && (requests === undefined || !/^create /.test(call.shape)),
+  );
+  const earlier = commits.filter((step) => step !== faulted);
+  const left = 'left' in alarm ? alarm.left.map(({ fact }) => ({ table: fact.subject })) : [];
+  const commit =
+    commits.findLast(({ call }) => writesAny(call!, left) && dataWrittenBy(call!, sighting).length > 0) ??
+    earlier.findLast(({ call }) => dataWrittenBy(call!, sighting).length > 0);
+  const stays = commit && writeOf(commit, sighting);
+  const code = steps.find(({ reply }) => reply)?.reply?.code;
+  const end = sighting.requests?.[0]?.lacksResponse
+    ? `the call ${code === 200 ? 'returns' : 'fails'}`
+    : `the client gets ${code || 'no response'}`;
+  const response = code === undefined ? '' : `, and ${end}`;
+  const ofFaulted: Candidate = [faulted, () => `Here ${fault?.text}${response}.`];
+  const ofStays: Candidate = [stays, () => 'This write is committed, and stays.'];
+  const isOutside = (step: Step | undefined): boolean => step?.call?.kind === 'write' && !step.call.isInTransaction;
+  const staysFirst = left.length > 0 && (isOutside(stays) || !isOutside(faulted) || commit === faulted);
+  return [
+    ...(staysFirst && stays !== faulted ? [ofStays, ofFaulted] : [ofFaulted, ofStays]),
+    [writeAmong(after, sighting, faulted?.call?.touches), () => 'This write follows.'],
+  ];
+}
+
+/** One line often commits for every request, whereas the last write of its transaction has a line of its own. */
+function writeOf(durable: Step, sighting: Sighting): Step {
+  const { steps } = sighting;
+  const tables = dataWrittenBy(durable.call!, sighting);
+  const isOwn = ({ call }: Step): boolean => call?.kind === 'write' && call.writes.some((one) => tables.includes(one));
+  return steps.slice(0, steps.indexOf(durable) + 1).findLast(isOwn) ?? durable;
+}

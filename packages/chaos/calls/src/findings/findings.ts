@@ -1,0 +1,207 @@
+import { type CaseFinding, caseEvents, consequences, joinedDamage, joinedPairings, lackingDamage } from '@qflow/core';
+import type { Attempt } from '../cases/case.ts';
+import { condensed } from '../cases/steps.ts';
+import { type Alarm, causeOf } from '../cases/violation.ts';
+import type { Instruments } from '../instruments/harness/instruments.ts';
+import { WAITS } from '../instruments/trace/waits.ts';
+import { groupOf } from './cause.ts';
+import type { RecordedFinding } from './checks.ts';
+import { damageOf } from './damage.ts';
+import { decisiveCalls } from './decisive-calls.ts';
+import { diagnose, excuseOf, summaryOf, withoutNoise } from './diagnosis.ts';
+import { idOf } from './identity.ts';
+import { type Located, Locator } from './locator.ts';
+import { isRace, pairingOf, type Sighting } from './occurrence.ts';
+import { isFailure, isFinding } from './policy.ts';
+import { ruleOf } from './rules/catalogue.ts';
+import { differencesIn } from './wording.ts';
+
+type Context = Pick<Instruments, 'run' | 'application' | 'log' | 'waits'>;
+
+const ONLY_IN_TESTS = 'only tests run it inside the request, as with a job that production gives to a queue';
+
+const STATUSES = ['new', 'warning', 'accepted'];
+
+const distinct = (texts: readonly string[]): string[] => [...new Set(texts)];
+
+export const sightingOf = (one: Omit<Sighting, 'alarm' | 'steps'>, { steps }: Attempt, alarm: Alarm): Sighting => ({
+  ...one,
+  steps,
+  alarm,
+});
+
+export type FindingsById = Map<string, { readonly sighting: Sighting; readonly finding: RecordedFinding }>;
+
+/** Other workers add to these too. */
+interface Shared {
+  readonly findings: FindingsById;
+  readonly located: Located;
+}
+
+/** The findings of one experiment. Each change goes into the history at once, so that an abort loses none. */
+export class Findings {
+  readonly #context: Context;
+  readonly #locator: Locator;
+  readonly #all: FindingsById;
+  /** The sightings that this worker can still locate, by their ids. */
+  readonly #unlocated = new Map<string, Sighting>();
+
+  constructor(context: Context, { findings, located }: Shared) {
+    this.#all = findings;
+    this.#context = context;
+    this.#locator = new Locator(context, located);
+  }
+
+  /** The attempt without the alarms that are no findings. */
+  async screen(one: Omit<Sighting, 'alarm' | 'steps'>, attempt: Attempt | null): Promise<Attempt | null> {
+    if (attempt === null) return null;
+    const alarms: Alarm[] = [];
+    for (const alarm of attempt.alarms.filter(isFinding)) {
+      const sighting = sightingOf(one, attempt, alarm);
+      if (alarm.rule === 'unsorted-locks' && (await this.#locator.sortsBefore(sighting))) continue;
+      const place = isFailure(alarm) ? await this.#locator.switchForTestsIn(withoutNoise(sighting)) : undefined;
+      if (place === undefined) alarms.push(alarm);
+      else this.#context.log.leaveOut(`the work that ${place.file}:${place.line} starts`, ONLY_IN_TESTS);
+    }
+    return { ...attempt, alarms };
+  }
+
+  /** Whether a finding has all its damage already. */
+  has(sighting: Sighting): boolean {
+    const known = this.#all.get(idOf(sighting))?.finding;
+    return known !== undefined && lackingDamage(damageOf(sighting), known.damage!).length === 0;
+  }
+
+  /** Whether an unexpired entry covers it. An update of the file has to confirm all that it writes. */
+  isInBaseline(sighting: Sighting): boolean {
+    const { baseline, statusOf } = this.#context.run;
+    return baseline?.isUpdated === false && statusOf?.({ ...forGate(sighting), id: idOf(sighting) }) === 'accepted';
+  }
+
+  /** Tells whether this case alone would fail the run. @param attempt has just ended, and began at `time` */
+  add(sighting: Sighting, attempt: Attempt & { readonly time: number }, caseId: string, endpoint?: string): boolean {
+    const { run } = this.#context;
+    const first = this.#all.get(idOf(sighting));
+    const own = { ...this.#described(sighting, attempt), cases: [caseId] };
+    const statusOf = (one: RecordedFinding) => run.statusOf?.(one) ?? (one.onlyWarns ? 'warning' : 'new');
+    const status = statusOf(own);
+    // The steps and `again` have to show the damage that is new.
+    const rankOf = (one: RecordedFinding): number =>
+      STATUSES.indexOf(statusOf(one)) * consequences.length + consequences.indexOf(one.consequence);
+    const isShown = first === undefined || rankOf(own) < rankOf(first.finding);
+    if (isShown && endpoint !== undefined && status !== 'accepted')
+      run.tell?.(`${status === 'new' ? 'Found' : 'Warning'}: ${own.title} (--case ${caseId})`, 'detail');
+    if (isShown) this.#unlocated.set(own.id, sighting);
+    const writers = (sighting.requests ?? []).flatMap(({ name, isNoEndpoint }) => (isNoEndpoint ? [] : name));
+    this.#record(isShown ? sighting : first.sighting, {
+      ...(isShown ? joined(own, first?.finding) : joined(first.finding, own)),
+      ...(endpoint !== undefined && {
+        endpoints: distinct([...(first?.finding.endpoints ?? []), endpoint, ...writers.sort()]),
+      }),
+    });
+    return status === 'new';
+  }
+
+  /** Adds the places in the code. Its errors change data, so it comes after the last case. */
+  async locate(): Promise<void> {
+    const { cluster, signal } = this.#context.run;
+    const isShown = (id: string, sighting: Sighting): boolean => this.#all.get(id)!.sighting === sighting;
+    const fresh = [...this.#unlocated].flatMap(([id, sighting]) => (isShown(id, sighting) ? this.#all.get(id)! : []));
+    this.#unlocated.clear();
+    if (fresh.length === 0 || cluster.logs === undefined) return;
+    for (const { sighting, finding } of fresh) {
+      const { rule } = sighting.alarm;
+      const hasOwnError = rule === 'crash' || (isRace(sighting) && rule === 'error-in-race');
+      try {
+        const thrown = hasOwnError ? await this.#locator.errorBetween(finding.time, finding.until) : undefined;
+        // The error of a failed call is thrown in the driver's wrapper, and the call has a better place.
+        const isOfCall = sighting.steps.some(({ call }) => call?.outcome === 'error' || call?.outcome === 'broken');
+        const places = [
+          ...(isOfCall ? [] : (thrown?.places ?? [])),
+          ...(await this.#locator.placesOf(withoutNoise(sighting))),
+        ];
+        const summary = `${finding.summary}${thrown?.error && rule !== 'crash' && !isOfCall ? `, and the log has an uncaught ${thrown.error}` : ''}`;
+        // Another worker may have added cases meanwhile.
+        const { finding: latest } = this.#all.get(finding.id)!;
+        const { group: _, ...placed } = { ...latest, ...diagnose(sighting, thrown?.error), summary, places };
+        const group = groupOf(sighting, placed);
+        if (isShown(finding.id, sighting)) this.#record(sighting, { ...placed, ...(group && { group }) });
+      } catch {
+        // The finding stands without a place.
+        signal.throwIfAborted();
+      }
+    }
+    await this.#locator.untilLogged();
+  }
+
+  #described(sighting: Sighting, attempt: Attempt & { readonly time: number }): RecordedFinding {
+    const { event, lanes, steps, time, statuses } = attempt;
+    const { alarm } = sighting;
+    const { deployment } = this.#context.run;
+    const shown = alarm.rule === 'unrepeated' ? alarm.failure : alarm;
+    const excuse = excuseOf(sighting);
+    const told = withoutNoise(sighting);
+    const meaning = { ...diagnose(sighting), ...forGate(sighting) };
+    const group = groupOf(sighting, meaning);
+    const senders = [...(sighting.subject?.scenario.entries ?? []), ...(sighting.requests ?? [])];
+    const hasResponses = senders.some(({ lacksResponse }) => !lacksResponse);
+    const tests = distinct(senders.flatMap(({ test }) => test || []));
+    return {
+      type: 'finding',
+      id: idOf(sighting),
+      ...meaning,
+      ...(group && { group }),
+      cause: causeOf(alarm),
+      cases: [],
+      ...(tests.length > 0 && { tests }),
+      ...(deployment && { deployment }),
+      summary: `${event}: ${summaryOf(sighting)}`,
+      ...(excuse !== undefined && { excuse }),
+      lanes,
+      steps: condensed(
+        steps,
+        decisiveCalls(told).map(({ step }) => step),
+      ),
+      comparedWith: shown.comparedWith ?? '',
+      differences: differencesIn(told.alarm),
+      ...(statuses && hasResponses && { outcomes: outcomesOf(statuses, shown.comparedWith) }),
+      check: ruleOf(alarm).check,
+      time,
+      until: this.#context.run.cluster.clock.nowNs() + WAITS.log.ms * 1e6,
+      ...(shown.rule === 'crash' && { exit: shown.exit }),
+    };
+  }
+
+  #record(sighting: Sighting, finding: RecordedFinding): void {
+    this.#all.set(finding.id, { sighting, finding });
+    this.#context.log.record(caseEvents.finding, finding);
+  }
+}
+
+function forGate(sighting: Sighting): Partial<CaseFinding> {
+  const damage = damageOf(sighting);
+  const pairing = pairingOf(sighting);
+  return { damage, onlyWarns: !isFailure(sighting.alarm), ...(pairing && { seenIn: [{ ...pairing, damage }] }) };
+}
+
+/** The sound run that a race is compared with, and then the race. */
+function outcomesOf({ found, sound }: NonNullable<Attempt['statuses']>, comparedWith: string | undefined) {
+  const { name, isSerial, statuses } = sound.find((one) => one.name === comparedWith) ?? sound[0]!;
+  const known = (all: typeof found) => all.filter((one) => one !== undefined);
+  return [
+    { name: isSerial ? 'one after the other' : name, statuses: known(statuses) },
+    { name: 'at the same time', statuses: known(found) },
+  ] as const;
+}
+
+/** One finding with the cases and the damage of both. */
+function joined(shown: RecordedFinding, other = shown): RecordedFinding {
+  const both = [shown, other];
+  const seenIn = joinedPairings(both.flatMap((one) => one.seenIn ?? []));
+  return {
+    ...shown,
+    cases: distinct(both.flatMap(({ cases }) => cases)),
+    damage: joinedDamage(both.flatMap(({ damage = [] }) => damage)),
+    ...(seenIn.length > 0 && { seenIn }),
+  };
+}

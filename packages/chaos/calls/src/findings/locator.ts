@@ -1,0 +1,210 @@
+import type { CodePlace, Frame } from '@qflow/core';
+import type { CaseRequest } from '../cases/case.ts';
+import type { Step } from '../cases/steps.ts';
+import { withoutWrapper } from '../instruments/code/callers.ts';
+import { watchFiles } from '../instruments/code/log-files.ts';
+import { Sources } from '../instruments/code/sources.ts';
+import { type Stack, stacksIn } from '../instruments/code/stacks.ts';
+import { injectedAmong, stacksFileOf, watchStacks } from '../instruments/code/stacks-file.ts';
+import { frameOfComment } from '../instruments/code/tags.ts';
+import type { Instruments } from '../instruments/harness/instruments.ts';
+import { hasData, isSame, keyOf, type Point } from '../instruments/trace/call.ts';
+import { WAITS } from '../instruments/trace/waits.ts';
+import { decisiveCalls } from './decisive-calls.ts';
+import { isRace, requestIn, type Sighting } from './occurrence.ts';
+import { writesAny, wrongRowsIn } from './wrong-rows.ts';
+
+const MOST_CALLERS = 4;
+/** So many distinct statements show which frames they all pass through. */
+const COMPARED_CALLS = 3;
+
+type Context = Pick<Instruments, 'run' | 'application' | 'waits'>;
+
+/** The part of their knowledge that all workers share. */
+export interface Located {
+  readonly framesByCall: Map<string, readonly Frame[]>;
+  sources?: Promise<Sources>;
+}
+
+/** Finds the code behind a call: it fails the call once, and reads the stack that an adapter writes, or else the application's log. */
+export class Locator {
+  readonly #context: Context;
+  readonly #startNs: number;
+  readonly #located: Located;
+  readonly #found: Located['framesByCall'];
+  /** The calls that have had their probe here. */
+  readonly #tried = new Set<string>();
+  /** The log of the latest probe has arrived by then. */
+  #loggedAtNs = 0;
+
+  /** No fault has been injected yet, so the stacks that are logged by now belong to none. */
+  constructor(context: Context, located: Located) {
+    this.#context = context;
+    this.#located = located;
+    this.#found = located.framesByCall;
+    this.#startNs = context.run.cluster.clock.nowNs();
+  }
+
+  /** The error that the application has logged within this time, and its place. */
+  async errorBetween(
+    fromNs: number,
+    toNs: number,
+  ): Promise<{ readonly error: string | undefined; readonly places: readonly CodePlace[] }> {
+    const [stack] = await this.#own(await this.#logged(fromNs, toNs));
+    const remark = `The uncaught ${stack?.error ?? 'error'} comes from here.`;
+    return { error: stack?.error, places: await this.#placeOf(stack?.frames ?? [], remark) };
+  }
+
+  async placesOf(sighting: Sighting): Promise<readonly CodePlace[]> {
+    const places: CodePlace[] = [];
+    for (const { step, remark, isCheck } of decisiveCalls(sighting)) {
+      const { shape, comment } = step.call!;
+      const tagged = frameOfComment(comment);
+      const logged = tagged?.line === undefined ? await this.#framesOf(sighting, step) : [];
+      const ofTags = tagged === undefined ? [] : await (await this.#files()).own([tagged]);
+      for (const place of await this.#placeOf(logged.length > 0 ? logged : ofTags, remark))
+        places.push({ ...place, call: shape, ...(isCheck && { isCheck }) });
+    }
+    return [
+      ...new Map(
+        places.toReversed().map((place) => [JSON.stringify({ ...place, remark: '', isCheck: false }), place]),
+      ).values(),
+    ].reverse();
+  }
+
+  /** The line that leads to the failed call of a test's request, or to all its damage, in a branch that only tests take. */
+  async switchForTestsIn(sighting: Sighting): Promise<Frame | undefined> {
+    if (!sighting.requests?.[0]?.test) return undefined;
+    const calls = decisiveCalls(sighting).map(({ step }) => step);
+    const step = calls.find(({ call }) =>
+      isRace(sighting) ? call!.kind === 'write' : sighting.point && isSame(call!, sighting.point),
+    );
+    const found = step && this.#callOf(sighting, step);
+    if (found === undefined || !(await (await this.#files()).hasSwitchForTests())) return undefined;
+    const switchOf = async (call: Point) =>
+      (await this.#files()).switchForTestsAmong(await this.#probe(found.request, call));
+    let place = await switchOf(found.call);
+    if (place !== undefined || isRace(sighting)) return place;
+
+    // A kill before such a branch loses its writes too.
+    const later = found.calls.slice(found.calls.indexOf(found.call));
+    const damage = wrongRowsIn(sighting);
+    for (const lost of later.filter((call) => call.kind === 'write' && writesAny(call, damage))) {
+      place = await switchOf(lost);
+      if (place === undefined) break;
+    }
+    return place;
+  }
+
+  /** Whether the code sorts anything on its way to the decisive call. */
+  async sortsBefore(sighting: Sighting): Promise<boolean> {
+    const [first] = decisiveCalls(sighting);
+    const found = first && this.#callOf(sighting, first.step);
+    return found !== undefined && (await this.#files()).hasSortAmong(await this.#probe(found.request, found.call));
+  }
+
+  /** Keeps the log of the latest probe apart from later work. */
+  async untilLogged(): Promise<void> {
+    const leftMs = (this.#loggedAtNs - this.#context.run.cluster.clock.nowNs()) / 1e6;
+    if (leftMs > 0) await this.#context.waits.sleep('log', Math.ceil(leftMs) + 1);
+  }
+
+  /** The call of a step among those that its request makes without a fault. */
+  #callOf(sighting: Sighting, step: Step) {
+    const request = requestIn(sighting, step.lane);
+    const key = keyOf(step.call!);
+    // The trace of a race counts the calls of both requests.
+    const inLane = sighting.steps.filter(
+      ({ call, lane }) => call !== undefined && keyOf(call) === key && lane === step.lane,
+    );
+    const occurrence = isRace(sighting) ? inLane.indexOf(step) + 1 : step.call!.occurrence;
+    const calls = request?.calls.filter((one) => hasData(one) && !one.isPoll) ?? [];
+    const call = calls.find((one) => keyOf(one) === key && one.occurrence === occurrence);
+    return request && call && { request, call, calls };
+  }
+
+  async #framesOf(sighting: Sighting, step: Step): Promise<readonly Frame[]> {
+    const found = this.#callOf(sighting, step);
+    if (found === undefined) return [];
+    const { request, call, calls } = found;
+    const frames = await this.#probe(request, call);
+    if (frames.length === 0) return [];
+    const spelled = await (await this.#files()).fromStatement(frames, call.touches);
+    if (spelled !== undefined) return spelled;
+    const isOther = (one: Point): boolean => one.dependency === call.dependency && keyOf(one) !== keyOf(call);
+    const others = calls
+      .filter(isOther)
+      .sort((one, other) => Number(other.kind === call.kind) - Number(one.kind === call.kind));
+    const stacks = [];
+    for (const other of others.slice(0, COMPARED_CALLS - 1)) stacks.push(await this.#probe(request, other));
+    return (await this.#files()).withoutRelays(withoutWrapper(frames, stacks));
+  }
+
+  async #probe(request: CaseRequest, call: Point): Promise<readonly Frame[]> {
+    const { cluster } = this.#context.run;
+    const key = `${request.name} ${keyOf(call)} ${call.occurrence}`;
+    if (this.#found.has(key) || this.#tried.has(key)) return this.#found.get(key) ?? [];
+    this.#tried.add(key);
+    const keep = (frames: readonly Frame[] = []) => frames.length > 0 && this.#found.set(key, frames);
+    await request.failAt?.(call, async (send) => {
+      const sources = await this.#files();
+      const gained = await watchFiles(sources.logs);
+      await using stacks = await watchStacks(stacksFileOf(cluster));
+      const fromNs = cluster.clock.nowNs();
+      if (!(await send())) return;
+      const mayHaveEarlierLines = fromNs < this.#loggedAtNs;
+      this.#loggedAtNs = cluster.clock.nowNs() + WAITS.log.ms * 1e6;
+      let isOfTest = false;
+      const hasStack = async (): Promise<boolean> => {
+        const failed = injectedAmong(await stacks.read(), call.protocol);
+        if (failed !== undefined) keep(await sources.ofCall(failed));
+        isOfTest = failed?.isInTests === true;
+        return this.#found.has(key);
+      };
+      if ((await hasStack()) || (await this.untilLogged().then(hasStack))) return;
+      // The adapter has seen no line of the project. A test runner prints late, so its log may have the stack of an earlier case.
+      if (isOfTest) return;
+      if (mayHaveEarlierLines) return void this.#tried.delete(key);
+      const [logged] = await this.#own(await this.#logged(fromNs, Infinity));
+      // Other deployments may write into the same files, so a second stack there leaves both in doubt.
+      const filed = logged === undefined ? await this.#own(stacksIn(await gained())) : [];
+      const stack = logged ?? (new Set(filed.map(textOf)).size === 1 ? filed[0] : undefined);
+      keep(stack?.frames);
+    });
+    return this.#probe(request, call);
+  }
+
+  async #logged(fromNs: number, toNs: number): Promise<readonly Stack[]> {
+    const { run, application } = this.#context;
+    const callers = application.services.flatMap(({ calls = [], nodes }) => (calls.length > 0 ? nodes : []));
+    const ofNodes = run.cluster.nodes
+      .filter(({ name }) => callers.includes(name))
+      .map(async (node) => {
+        const lines = (await run.cluster.logs?.(node)) ?? [];
+        const between = (from: number, to: number) =>
+          stacksIn(lines.filter(({ timeNs }) => timeNs >= from && timeNs <= to).map(({ text }) => text));
+        const usual = new Set(between(-Infinity, this.#startNs).map(textOf));
+        return between(fromNs, toNs).filter((stack) => !usual.has(textOf(stack)));
+      });
+    return (await Promise.all(ofNodes)).flat();
+  }
+
+  async #own(stacks: readonly Stack[]): Promise<readonly Stack[]> {
+    const own = stacks.map(async ({ error, frames }) => ({ error, frames: await (await this.#files()).own(frames) }));
+    return (await Promise.all(own)).filter(({ frames }) => frames.length > 0);
+  }
+
+  async #placeOf([frame, ...callers]: readonly Frame[], remark: string): Promise<readonly CodePlace[]> {
+    if (frame === undefined) return [];
+    const source = await (await this.#files()).excerptAt(frame);
+    return [{ ...frame, ...(source && { source }), remark, callers: callers.slice(0, MOST_CALLERS) }];
+  }
+
+  #files(): Promise<Sources> {
+    const { hosting, requests } = this.#context.application;
+    this.#located.sources ??= Sources.in(hosting.directory, requests.name);
+    return this.#located.sources;
+  }
+}
+
+const textOf = (stack: Stack): string => JSON.stringify(stack);

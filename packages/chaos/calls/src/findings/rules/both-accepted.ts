@@ -1,0 +1,87 @@
+import type { Compared, SecondSuccess } from '../../cases/violation.ts';
+import { linesIn } from '../../instruments/effects/compare.ts';
+import { fixOfRace } from '../fixes.ts';
+import { operationsOf, type Sighting } from '../occurrence.ts';
+import type { Phrases } from '../phrases.ts';
+import { atEach } from '../pieces.ts';
+import { conditionOf } from '../traits.ts';
+import { writesAny, wrongRowsIn } from '../wrong-rows.ts';
+import type { Diagnosis, Rule } from './rule.ts';
+
+export type BothAccepted = Compared &
+  SecondSuccess & {
+    loser: 'A' | 'B';
+    isOtherAccepted: boolean;
+    expected: number;
+    status: number;
+    /** Where only noise differs: the judgement of the other data. Ids and damage do not depend on it. */
+    besideNoise?: SecondSuccess;
+  };
+
+type OfRefusal = Sighting<'both-accepted' | 'deleted-twice'>;
+
+declare module '../../cases/violation.ts' {
+  interface Evidence {
+    'both-accepted': BothAccepted;
+  }
+}
+
+export const bothAccepted: Rule<'both-accepted'> = {
+  check: 'serial-order',
+  consequence: 'data',
+  title,
+  sentence: ({ loser, isOtherAccepted, expected, status }) =>
+    `${isOtherAccepted ? 'both were' : `${loser} was`} acknowledged, although one after the other ${loser} ${expected === status ? 'is refused' : `gets ${expected}`}`,
+  cure: 'Check and write in one step: lock the row with SELECT … FOR UPDATE, or put the condition into the write.',
+  diagnose,
+  traits: (sighting) => [...traitsOfRefusal(sighting), ...(sighting.alarm.isDataRight ? ['right data'] : [])],
+  damage: damageOfRefusal,
+  mayBeNoise: ({ besideNoise, mismatch }) => (besideNoise?.isHarmless ? [mismatch] : []),
+};
+
+function title({ both }: Phrases): string {
+  return `${both} succeed, although only one may`;
+}
+
+function diagnose(sighting: Sighting<'both-accepted'>, phrases: Phrases): Partial<Diagnosis> {
+  const { alarm } = sighting;
+  const { isDataRight, lost } = alarm.besideNoise ?? alarm;
+  if (isDataRight)
+    return {
+      title: `${phrases.both} succeed, and the data is right`,
+      consequence: 'other',
+      cure: 'If a success grants something, such as an admission, put the condition into the write, and respond by the number of rows affected.',
+    };
+  const fix = fixOfUsedRow(sighting) ?? fixOfRace(sighting);
+  if (lost.length > 0) return { title: `${title(phrases)}, and lose a write of ${lost[0]!.subject}`, ...fix };
+  const rows = alarm.besideNoise === undefined ? wrongRowsIn(sighting) : [];
+  // Only a time may have changed, or a store that is not read. So the data is not known to be wrong.
+  if (rows.length === 0)
+    return alarm.besideNoise || linesIn(alarm.mismatch).length === 0 ? { consequence: 'other', ...fix } : fix;
+  const end = rows.every(({ kind }) => kind === 'extra')
+    ? `write ${phrases.what} once too often`
+    : `leave a wrong state of ${phrases.what}`;
+  return { title: `${title(phrases)}, and ${end}`, ...fix };
+}
+
+/** Where the loser would have been refused for a row that both requests delete, such as a token for one use. */
+function fixOfUsedRow(sighting: Sighting<'both-accepted'>): Pick<Diagnosis, 'cure'> | undefined {
+  const [table = ''] = conditionOf(sighting, Number(sighting.alarm.loser === 'B'));
+  const deletions = sighting.steps.filter(
+    ({ call }) => call && /\bdelete /.test(call.shape) && writesAny(call, [{ table }]),
+  );
+  return new Set(deletions.map(({ lane }) => lane)).size > 1
+    ? { cure: 'Both requests use up the same row. Delete it first, and go on only if that has affected a row.' }
+    : undefined;
+}
+
+/** The damage is all that the second request writes, so it tells nothing. */
+export function traitsOfRefusal(sighting: OfRefusal): readonly string[] {
+  const { expected, loser } = sighting.alarm;
+  return [...operationsOf(sighting), String(expected), ...conditionOf(sighting, Number(loser === 'B'))];
+}
+
+export function damageOfRefusal(sighting: OfRefusal) {
+  const [table, column] = conditionOf(sighting, Number(sighting.alarm.loser === 'B'));
+  return atEach(sighting, { kind: 'extra success', ...(table && { table }), ...(column && { columns: [column] }) });
+}

@@ -1,0 +1,27 @@
+import type { Compared, SecondSuccess } from '../../cases/violation.ts';
+import { operationsOf } from '../occurrence.ts';
+import type { Phrases } from '../phrases.ts';
+import { atEach } from '../pieces.ts';
+import type { Rule } from './rule.ts';
+
+const title = ({ race }: Phrases): string => `${race} tells both clients that they were first`;
+
+declare module '../../cases/violation.ts' {
+  interface Evidence {
+    'both-won': Compared & SecondSuccess;
+  }
+}
+
+export const bothWon: Rule<'both-won'> = {
+  check: 'serial-order',
+  consequence: 'data',
+  title,
+  sentence: () =>
+    'both got the response of the first, although one after the other the second gets another and changes nothing',
+  cure: 'Put the condition into the write, and respond by the number of rows affected.',
+  diagnose: ({ alarm }, phrases) =>
+    alarm.isDataRight ? { title: `${title(phrases)}, and the data is right`, consequence: 'other' } : {},
+  isNote: ({ isHarmless }) => isHarmless,
+  traits: operationsOf,
+  damage: (sighting) => atEach(sighting, { kind: 'extra success' }),
+};

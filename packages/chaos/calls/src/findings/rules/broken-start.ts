@@ -1,0 +1,30 @@
+import { withoutNumber } from '@qflow/core';
+import type { Compared } from '../../cases/violation.ts';
+import { subjectsOf } from '../../instruments/effects/compare.ts';
+import { atFaultedCall } from '../pieces.ts';
+import { traitsOfCall } from '../traits.ts';
+import type { Rule } from './rule.ts';
+
+export type FailedStart = Compared & { error?: string | undefined; exchange?: string | undefined };
+
+declare module '../../cases/violation.ts' {
+  interface Evidence {
+    'broken-start': FailedStart;
+  }
+}
+
+export const brokenStart: Rule<'broken-start'> = {
+  check: 'start-resumes',
+  consequence: 'crash',
+  title: ({ failure }) => `a first start cannot resume when ${failure}`,
+  sentence: describeSecondStart,
+  cure: 'Commit each migration together with its record, or make each statement safe to repeat, as with IF NOT EXISTS.',
+  traits: (sighting) => [withoutNumber(sighting.alarm.subject), ...traitsOfCall(sighting)],
+  damage: (sighting) => [atFaultedCall(sighting)],
+};
+
+export function describeSecondStart({ error, exchange, mismatch }: FailedStart): string {
+  if (error !== undefined) return `the second attempt fails: ${error}`;
+  if (exchange !== undefined) return `after the second attempt a request fails: ${exchange}`;
+  return `the second attempt leaves another state of ${subjectsOf(mismatch)}`;
+}

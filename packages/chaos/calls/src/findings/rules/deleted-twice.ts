@@ -1,0 +1,19 @@
+import { type BothAccepted, damageOfRefusal, traitsOfRefusal } from './both-accepted.ts';
+import type { Rule } from './rule.ts';
+
+declare module '../../cases/violation.ts' {
+  interface Evidence {
+    'deleted-twice': BothAccepted;
+  }
+}
+
+/** A harmless second success, also that of an insert. The name of a rule is part of its ids. */
+export const deletedTwice: Rule<'deleted-twice'> = {
+  check: 'clean-responses',
+  consequence: 'minor',
+  title: ({ both }) => `${both} succeed, and the data is right`,
+  sentence: (alarm, sentenceOf) => sentenceOf({ ...alarm, rule: 'both-accepted' }),
+  cure: 'If a client relies on being the first, respond by the number of rows affected.',
+  traits: traitsOfRefusal,
+  damage: damageOfRefusal,
+};

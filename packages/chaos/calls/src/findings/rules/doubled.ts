@@ -1,0 +1,21 @@
+import type { Compared } from '../../cases/violation.ts';
+import { namesOf } from '../../instruments/effects/compare.ts';
+import type { Line } from '../../instruments/effects/masks.ts';
+import type { Rule } from './rule.ts';
+
+declare module '../../cases/violation.ts' {
+  interface Evidence {
+    doubled: Compared & { repeats: readonly Line[] };
+  }
+}
+
+export const doubled: Rule<'doubled'> = {
+  check: 'at-most-once',
+  consequence: 'data',
+  title: ({ who, what }) => `${who} takes effect twice on ${what}`,
+  sentence: ({ repeats }) => `the request takes effect twice on ${namesOf(repeats)}`,
+  cure: 'A call without a response may have happened. Give it an idempotency key or a unique constraint before anything repeats it.',
+  ofCommand: ({ subject }) => ({ sentence: `with the next run, the command takes effect twice on ${subject}` }),
+  isOfData: true,
+  mayHeal: true,
+};

@@ -1,0 +1,19 @@
+import { pieceOf } from '../pieces.ts';
+import type { Rule } from './rule.ts';
+
+declare module '../../cases/violation.ts' {
+  interface Evidence {
+    'endless-key': object;
+  }
+}
+
+export const endlessKey: Rule<'endless-key'> = {
+  check: 'no-leaks',
+  consequence: 'leftover',
+  title: ({ who }) => `${who} leaves a key without its expiry`,
+  sentence: ({ subject }) => `the key ${subject} stays without its expiry`,
+  cure: 'Write the key and its expiry in one step: SET with EX, a transaction, or a script.',
+  traits: ({ alarm }) => [alarm.subject],
+  damage: (sighting) => [pieceOf(sighting, { table: sighting.alarm.subject })],
+  needsNewData: true,
+};

@@ -1,0 +1,19 @@
+import type { Alarm } from '../../cases/violation.ts';
+import { pieceOf } from '../pieces.ts';
+import type { Rule } from './rule.ts';
+
+declare module '../../cases/violation.ts' {
+  interface Evidence {
+    'gave-up': { failure: Alarm };
+  }
+}
+
+export const gaveUp: Rule<'gave-up'> = {
+  check: 'keeps-trying',
+  consequence: 'crash',
+  title: () => 'the application gives up when a starting dependency refuses its login',
+  sentence: ({ failure }, sentenceOf) => sentenceOf(failure),
+  cure: 'A starting server refuses logins. Try again after every failed attempt to connect, with a pause.',
+  traits: ({ alarm }) => [alarm.subject],
+  damage: (sighting) => [pieceOf(sighting, { service: sighting.alarm.subject })],
+};

@@ -1,0 +1,88 @@
+import type { Alarm, Compared } from '../../cases/violation.ts';
+import { missingIn, namesOf, storedIn } from '../../instruments/effects/compare.ts';
+import type { Line } from '../../instruments/effects/masks.ts';
+import { withPlaceholders } from '../../instruments/effects/names.ts';
+import { noiseIn } from '../../instruments/effects/noise.ts';
+import { fixOfCalls, fixOfLastingKey, ONE_TRANSACTION, servicesWrittenIn } from '../fixes.ts';
+import { operationsOf, pairingOf, type Sighting } from '../occurrence.ts';
+import type { Phrases } from '../phrases.ts';
+import { isLaggingCount } from '../wrong-rows.ts';
+import { laggingCount } from './no-serial-order.ts';
+import type { Diagnosis, Rule } from './rule.ts';
+
+/** @property left the changes that a failed request has left @property retry the end of a retry that has not healed it */
+export type HalfDone = Compared & {
+  left: readonly Line[];
+  isLeftToJob: boolean;
+  retry?: 'stuck-retry' | 'blocked-retry';
+  /** A charge that nothing records, or with `undoneBy` a recorded one that was refunded. */
+  payment?: { call: string; undoneBy?: string } | undefined;
+};
+
+declare module '../../cases/violation.ts' {
+  interface Evidence {
+    'half-done': HalfDone;
+  }
+}
+
+export const halfDone: Rule<'half-done'> = {
+  check: 'all-or-nothing',
+  consequence: 'data',
+  title: ({ who, what }) => `${who} fails halfway, and leaves its change of ${what} unfinished`,
+  sentence: describeHalf,
+  cure: ONE_TRANSACTION,
+  diagnose,
+  // Each gap between the commits of a path is a finding, and one transaction closes them all.
+  cause(sighting) {
+    const { endpoint = operationsOf(sighting).join(), path } = pairingOf(sighting) ?? {};
+    return `${endpoint} ${path}`;
+  },
+  mayBeNoise: waysOfHalf,
+  isOfData: true,
+  mayHeal: true,
+};
+
+export function describeHalf({ left, mismatch, isLeftToJob }: HalfDone): string {
+  const done = namesOf(left);
+  const missing = missingIn(mismatch);
+  const rest = missing === done ? 'it is incomplete' : `that of ${missing} is missing`;
+  return `the request failed, the change of ${done} stays, and ${isLeftToJob ? 'its job never runs' : rest}`;
+}
+
+/** Either half may be noise: the one that is missing, or the one that stays and keeps no retry from its work. */
+export function waysOfHalf({ mismatch, left, retry, effect }: Alarm<'half-done' | 'half-done-across-systems'>) {
+  return retry === 'blocked-retry' ? [mismatch] : [mismatch, effect?.left ?? { missing: [], extra: left }];
+}
+
+function diagnose(sighting: Sighting<'half-done'>, { who, what }: Phrases): Partial<Diagnosis> {
+  if (isLaggingCount(sighting)) return laggingCount(what, `a failed ${who}`);
+  const { left, mismatch, payment } = sighting.alarm;
+  if (payment !== undefined) return ofPayment(who, payment);
+  const lacking = storedIn(mismatch.missing).map(({ fact }) => fact.subject);
+  const kept = storedIn(left).filter((line) => !lacking.includes(line.fact.subject) && !noiseIn([undefined, line]));
+  return {
+    ...(kept.length > 0 &&
+      lacking.length > 0 && {
+        title: `${who} fails halfway, and keeps its change of ${withPlaceholders(namesOf(kept))} without that of ${what}`,
+      }),
+    ...(fixOfLastingKey(sighting) ?? fixOfCalls(sighting) ?? fixOfSeveralServices(sighting)),
+  };
+}
+
+function ofPayment(who: string, { call, undoneBy }: NonNullable<HalfDone['payment']>): Partial<Diagnosis> {
+  if (undoneBy !== undefined)
+    return {
+      title: `${who} refunds its charge with ${withPlaceholders(undoneBy)}, although its data stays`,
+      cure: 'A commit without a response may have happened. Look the row up before you refund.',
+    };
+  return {
+    title: `${who} fails after its charge ${withPlaceholders(call)}, and nothing records that charge`,
+    cure: 'Commit a pending row before this call, and send its id as the idempotency key. Let a job finish or refund the rows that stay pending.',
+  };
+}
+
+function fixOfSeveralServices(sighting: Sighting): Partial<Diagnosis> {
+  return new Set(servicesWrittenIn(sighting)).size > 1
+    ? { cure: 'Make the writes to one store in one transaction, and keep the calls to other services outside it.' }
+    : {};
+}

@@ -1,0 +1,26 @@
+import { type Sender, senders } from '../../cases/violation.ts';
+import { faultedCallOf, operationsOf } from '../occurrence.ts';
+import { atEach, pieceOf } from '../pieces.ts';
+import type { Rule } from './rule.ts';
+
+declare module '../../cases/violation.ts' {
+  interface Evidence {
+    hang: { sender: Sender };
+  }
+}
+
+export const hang: Rule<'hang'> = {
+  check: 'serves-again',
+  consequence: 'crash',
+  title: ({ who, failure }) => `${who} never responds when ${failure}`,
+  sentence: ({ sender }) => `${senders[sender]} got no response`,
+  cure: 'Respond on every error path, and give each wait for a call, a lock or a connection a timeout.',
+  traits: (sighting) => [...operationsOf(sighting), faultedCallOf(sighting)?.dependency ?? ''],
+  damage: (sighting) => atEach(sighting, pieceOf(sighting, { service: faultedCallOf(sighting)?.dependency })),
+  ofCommand: ({ who, failure }) => ({
+    sentence: 'this run or the next does not end',
+    title: `${who} never ends when ${failure}`,
+    cure: 'Close all connections after an error too, and give each call a timeout.',
+  }),
+  needsRestart: true,
+};

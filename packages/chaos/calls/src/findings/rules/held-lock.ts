@@ -1,0 +1,18 @@
+import { operationsOf } from '../occurrence.ts';
+import type { Rule } from './rule.ts';
+
+declare module '../../cases/violation.ts' {
+  interface Evidence {
+    'held-lock': object;
+  }
+}
+
+export const heldLock: Rule<'held-lock'> = {
+  check: 'no-leaks',
+  consequence: 'leftover',
+  title: ({ who }) => `${who} never releases a lock`,
+  sentence: () => 'an advisory lock is never released',
+  cure: 'Take the lock for the transaction only (pg_advisory_xact_lock), or release it on every path.',
+  traits: (sighting) => [...operationsOf(sighting), sighting.alarm.subject],
+  needsRestart: true,
+};

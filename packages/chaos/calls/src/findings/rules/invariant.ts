@@ -1,0 +1,22 @@
+import { faultedCallOf, isRace, operationsOf } from '../occurrence.ts';
+import { atEach, pieceOf } from '../pieces.ts';
+import { lastChangeIn } from '../traits.ts';
+import type { Rule } from './rule.ts';
+
+declare module '../../cases/violation.ts' {
+  interface Evidence {
+    invariant: { summary: string };
+  }
+}
+
+export const invariant: Rule<'invariant'> = {
+  check: 'invariant',
+  consequence: 'data',
+  title: ({ race }) => `the invariant breaks in ${race}`,
+  sentence: ({ summary }) => `the command of "invariant" ${summary}`,
+  cure: 'Check the condition and make the change in one transaction, under a lock or a constraint.',
+  // The last change that has stayed marks the gap, whichever fault has opened it.
+  traits: (sighting) => [...operationsOf(sighting), ...(isRace(sighting) ? [] : lastChangeIn(sighting))],
+  damage: (sighting) =>
+    atEach(sighting, pieceOf(sighting, { table: faultedCallOf(sighting) && lastChangeIn(sighting)[0] })),
+};

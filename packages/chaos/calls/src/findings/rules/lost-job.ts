@@ -1,0 +1,45 @@
+import type { Compared, JobState } from '../../cases/violation.ts';
+import { missingIn } from '../../instruments/effects/compare.ts';
+import { fixOfLateCommit } from '../fixes.ts';
+import type { Sighting } from '../occurrence.ts';
+import type { Phrases } from '../phrases.ts';
+import { atEach } from '../pieces.ts';
+import { statesIn, traitsOfRows, traitsOfStates } from '../traits.ts';
+import type { Diagnosis, Rule } from './rule.ts';
+
+declare module '../../cases/violation.ts' {
+  interface Evidence {
+    /** `stuckAt`: the fields in which its read shows a state that sound runs only pass through. */
+    'lost-job': Compared & { stuckAt?: readonly JobState[] };
+  }
+}
+
+export const lostJob: Rule<'lost-job'> = {
+  check: 'all-or-nothing',
+  consequence: 'data',
+  title: ({ who, what }) => `${who} reports success, and its job never writes ${what}`,
+  sentence: ({ mismatch }) => `the request was acknowledged, and its job never finishes ${missingIn(mismatch)}`,
+  cure: 'Store the job in the transaction of its data (an outbox), and remove it only when it is done. If a retry comes later, state promises.within.',
+  diagnose,
+  traits: (sighting) => [
+    ...traitsOfRows(sighting),
+    ...(sighting.point?.isOfJob ? [] : ['by its request']),
+    ...traitsOfStates(sighting),
+  ],
+  damage: (sighting) => atEach(sighting, { kind: `job lost by its ${sighting.point?.isOfJob ? 'worker' : 'request'}` }),
+  mayHeal: true,
+};
+
+function diagnose(sighting: Sighting<'lost-job'>, { who, what }: Phrases): Partial<Diagnosis> {
+  const { alarm, point } = sighting;
+  const lateCommit = fixOfLateCommit(sighting);
+  if (lateCommit !== undefined) return { title: `${who} reports success without its change of ${what}`, ...lateCommit };
+  const states = statesIn(sighting).map(([field, state]) => `; ${field} stays "${state}"`);
+  if (alarm.stuckAt !== undefined && point?.isOfJob)
+    return {
+      title: `${who} reports success, and its job gets stuck${states.join('')}`,
+      cure: 'Keep the job in a queue that delivers it again, or let a sweep end it as failed. If that comes later, state promises.within, or name the sweep under "commands".',
+    };
+  const how = point?.isOfJob ? 'its job never writes' : 'loses the job that writes';
+  return { title: `${who} reports success, and ${how} ${what}${states.join('')}` };
+}

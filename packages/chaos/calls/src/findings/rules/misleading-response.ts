@@ -1,0 +1,23 @@
+import type { Sender } from '../../cases/violation.ts';
+import { atFaultedCall } from '../pieces.ts';
+import { traitsOfCall } from '../traits.ts';
+import type { Rule } from './rule.ts';
+import { describeRead } from './wrong-read.ts';
+
+declare module '../../cases/violation.ts' {
+  interface Evidence {
+    'misleading-response': { sender: Sender; status: number; content?: 'other' | undefined };
+  }
+}
+
+export const misleadingResponse: Rule<'misleading-response'> = {
+  check: 'clean-responses',
+  consequence: 'minor',
+  title: ({ failure }) => `a response misleads its client when ${failure}`,
+  sentence: (alarm) =>
+    alarm.sender === 'read' ? describeRead(alarm) : `the client got ${alarm.status}, which blames its request`,
+  cure: 'Respond with 503 when a dependency fails, unless the fallback is intended.',
+  // A shared step, such as the check of a login, misleads every operation alike.
+  traits: (sighting) => [String(sighting.alarm.status), ...traitsOfCall(sighting)],
+  damage: (sighting) => [atFaultedCall(sighting)],
+};

@@ -1,0 +1,20 @@
+import type { Compared } from '../../cases/violation.ts';
+import { ONE_SNAPSHOT } from '../fixes.ts';
+import { pieceOf } from '../pieces.ts';
+import type { Rule } from './rule.ts';
+
+declare module '../../cases/violation.ts' {
+  interface Evidence {
+    'mixed-read': Compared;
+  }
+}
+
+export const mixedRead: Rule<'mixed-read'> = {
+  check: 'clean-responses',
+  consequence: 'minor',
+  title: ({ subject }) => `${subject} mixes an old and a new state`,
+  sentence: () => 'its response mixes the states before and after that request',
+  cure: ONE_SNAPSHOT,
+  traits: ({ alarm }) => [alarm.subject],
+  damage: (sighting) => [{ endpoint: sighting.alarm.subject, ...pieceOf(sighting) }],
+};

@@ -1,0 +1,22 @@
+import type { TracedCall } from '@qflow/core';
+import { brief } from '../../instruments/trace/call.ts';
+import { operationsOf } from '../occurrence.ts';
+import { atEach, pieceOf } from '../pieces.ts';
+import type { Rule } from './rule.ts';
+
+declare module '../../cases/violation.ts' {
+  interface Evidence {
+    'open-transaction': { last: TracedCall };
+  }
+}
+
+export const openTransaction: Rule<'open-transaction'> = {
+  check: 'no-leaks',
+  consequence: 'leftover',
+  title: ({ who }) => `${who} leaves a transaction open`,
+  sentence: ({ last }) => `${last.from} leaves a transaction open on ${last.to}, after "${brief(last)}"`,
+  cure: 'Roll back and release the connection on every path, as in a finally block.',
+  traits: (sighting) => [...operationsOf(sighting), sighting.alarm.subject],
+  damage: (sighting) => atEach(sighting, pieceOf(sighting, { service: sighting.alarm.subject })),
+  needsRestart: true,
+};

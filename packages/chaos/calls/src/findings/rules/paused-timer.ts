@@ -1,0 +1,22 @@
+import type { TracedCall } from '@qflow/core';
+import { brief } from '../../instruments/trace/call.ts';
+import { pieceOf } from '../pieces.ts';
+import type { Rule } from './rule.ts';
+
+declare module '../../cases/violation.ts' {
+  interface Evidence {
+    'paused-timer': { lacking: TracedCall };
+  }
+}
+
+export const pausedTimer: Rule<'paused-timer'> = {
+  check: 'across-systems',
+  consequence: 'minor',
+  title: ({ failure }) => `a timer waits for its own lease when ${failure}`,
+  sentence: ({ lacking }) => `afterwards its own lease keeps the timer from "${brief(lacking)}"`,
+  cure: 'The timer waits for its own lease to expire. Check that its work may pause for so long.',
+  traits: ({ alarm }) => [alarm.subject],
+  damage: (sighting) => [pieceOf(sighting, { table: sighting.alarm.subject })],
+  mayHeal: true,
+  needsRestart: true,
+};

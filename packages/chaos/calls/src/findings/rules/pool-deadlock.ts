@@ -1,0 +1,22 @@
+import { operationsOf } from '../occurrence.ts';
+import { atEach, pieceOf } from '../pieces.ts';
+import type { Rule } from './rule.ts';
+
+declare module '../../cases/violation.ts' {
+  interface Evidence {
+    /** `waiting` requests each hold a connection to the subject, and wait for another. */
+    'pool-deadlock': { waiting: number };
+  }
+}
+
+export const poolDeadlock: Rule<'pool-deadlock'> = {
+  check: 'serves-again',
+  consequence: 'crash',
+  title: ({ who, subject }) => `a burst of ${who} deadlocks the pool of ${subject}`,
+  sentence: ({ waiting, subject }) =>
+    `${waiting} requests each hold a connection to ${subject}, and wait for a second one`,
+  cure: 'Make all queries of a request on the connection that it holds, and give the wait for a connection a timeout.',
+  traits: (sighting) => [...operationsOf(sighting), sighting.alarm.subject],
+  damage: (sighting) => atEach(sighting, pieceOf(sighting, { service: sighting.alarm.subject })),
+  needsRestart: true,
+};

@@ -1,0 +1,23 @@
+import type { Compared } from '../../cases/violation.ts';
+import { subjectsOf } from '../../instruments/effects/compare.ts';
+import { INBOX } from '../fixes.ts';
+import { quoted } from '../ignoring.ts';
+import type { Rule } from './rule.ts';
+
+declare module '../../cases/violation.ts' {
+  interface Evidence {
+    /** The file does not say that the sender of `endpoint` repeats it. */
+    'possible-redelivery': Compared & { endpoint: string };
+  }
+}
+
+export const possibleRedelivery: Rule<'possible-redelivery'> = {
+  check: 'across-systems',
+  consequence: 'data',
+  title: ({ who, what }) => `a second delivery to ${who} would change ${what} again`,
+  sentence: ({ mismatch }) => `the second delivery changes ${subjectsOf(mismatch)}`,
+  cure: INBOX,
+  excuse: ({ endpoint }) =>
+    `This request looks like a webhook, which its sender may deliver again. If no sender does, add this finding to "accept", or the endpoint ${quoted(endpoint)} to "skip".`,
+  isOfData: true,
+};

@@ -1,0 +1,16 @@
+import type { Compared } from '../../cases/violation.ts';
+import type { Rule } from './rule.ts';
+
+declare module '../../cases/violation.ts' {
+  interface Evidence {
+    'response-in-race': Compared;
+  }
+}
+
+export const responseInRace: Rule<'response-in-race'> = {
+  check: 'clean-responses',
+  consequence: 'minor',
+  title: ({ race }) => `${race} gives responses that no serial order gives`,
+  sentence: () => 'the stored data is right, and no serial order gives these responses',
+  cure: 'If clients rely on this value, take it from the write itself, as with RETURNING.',
+};

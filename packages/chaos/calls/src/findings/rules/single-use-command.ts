@@ -1,0 +1,21 @@
+import { withoutNumber } from '@qflow/core';
+import { atFaultedCall } from '../pieces.ts';
+import { traitsOfCall } from '../traits.ts';
+import { describeSecondStart, type FailedStart } from './broken-start.ts';
+import type { Rule } from './rule.ts';
+
+declare module '../../cases/violation.ts' {
+  interface Evidence {
+    'single-use-command': FailedStart;
+  }
+}
+
+export const singleUseCommand: Rule<'single-use-command'> = {
+  check: 'runs-twice',
+  consequence: 'minor',
+  title: () => 'a command of "before" cannot run twice',
+  sentence: describeSecondStart,
+  cure: 'If deployments run this command, make it skip the work that is done already.',
+  traits: (sighting) => [withoutNumber(sighting.alarm.subject), ...traitsOfCall(sighting)],
+  damage: (sighting) => [atFaultedCall(sighting)],
+};

@@ -1,0 +1,21 @@
+import type { TracedCall } from '@qflow/core';
+import { brief } from '../../instruments/trace/call.ts';
+import { pieceOf } from '../pieces.ts';
+import type { Rule } from './rule.ts';
+
+declare module '../../cases/violation.ts' {
+  interface Evidence {
+    /** `stalled` is the first call of another request or its job that waits for the unanswered one. */
+    'stalled-work': { stalled: TracedCall };
+  }
+}
+
+export const stalledWork: Rule<'stalled-work'> = {
+  check: 'across-systems',
+  consequence: 'minor',
+  title: ({ subject }) => `other work stalls while ${subject} does not answer`,
+  sentence: ({ stalled }) => `"${brief(stalled)}" of another request waits until that call ends`,
+  cure: 'Give this call a timeout, and keep other work out of the queue or the lock in which it waits.',
+  traits: ({ alarm }) => [alarm.subject],
+  damage: (sighting) => [pieceOf(sighting, { service: sighting.alarm.subject })],
+};

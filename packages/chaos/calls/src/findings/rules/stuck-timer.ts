@@ -1,0 +1,22 @@
+import type { TracedCall } from '@qflow/core';
+import { brief } from '../../instruments/trace/call.ts';
+import { pieceOf } from '../pieces.ts';
+import type { Rule } from './rule.ts';
+
+declare module '../../cases/violation.ts' {
+  interface Evidence {
+    'stuck-timer': { lacking: TracedCall };
+  }
+}
+
+export const stuckTimer: Rule<'stuck-timer'> = {
+  check: 'serves-again',
+  consequence: 'crash',
+  title: ({ failure }) => `a timer stops working when ${failure}`,
+  sentence: ({ lacking }) => `afterwards the timer never carries out "${brief(lacking)}" again`,
+  cure: 'Schedule the next tick and clear its flag on every path, or let the flag expire. If it expires later, state promises.within.',
+  traits: ({ alarm }) => [alarm.subject],
+  damage: (sighting) => [pieceOf(sighting, { table: sighting.alarm.subject })],
+  mayHeal: true,
+  needsRestart: true,
+};

@@ -1,0 +1,20 @@
+import type { Compared } from '../../cases/violation.ts';
+import { ONE_SNAPSHOT } from '../fixes.ts';
+import { pieceOf } from '../pieces.ts';
+import type { Rule } from './rule.ts';
+
+declare module '../../cases/violation.ts' {
+  interface Evidence {
+    'torn-read': Compared;
+  }
+}
+
+export const tornRead: Rule<'torn-read'> = {
+  check: 'correct-reads',
+  consequence: 'data',
+  title: ({ subject }) => `${subject} computes a number from two snapshots`,
+  sentence: () => 'its response has a number that is right neither before nor after that request',
+  cure: ONE_SNAPSHOT,
+  traits: ({ alarm }) => [alarm.subject],
+  damage: (sighting) => [{ endpoint: sighting.alarm.subject, ...pieceOf(sighting) }],
+};

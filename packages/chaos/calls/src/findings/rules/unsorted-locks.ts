@@ -1,0 +1,21 @@
+import { brief, type Point } from '../../instruments/trace/call.ts';
+import { pieceOf } from '../pieces.ts';
+import type { Rule } from './rule.ts';
+
+declare module '../../cases/violation.ts' {
+  interface Evidence {
+    /** `source`: the table whose rows refer to the locked ones. */
+    'unsorted-locks': { lock: Point; source: string };
+  }
+}
+
+export const unsortedLocks: Rule<'unsorted-locks'> = {
+  check: 'clean-responses',
+  consequence: 'minor',
+  title: ({ who, subject }) => `${who} locks several rows of ${subject} in an order that nothing sorts`,
+  sentence: ({ lock, source }) =>
+    `one transaction repeats "${brief(lock)}" in the order of its rows of ${source}, so two with the same rows in another order would deadlock`,
+  cure: 'Sort the rows by their id before you lock them.',
+  traits: ({ alarm }) => [alarm.subject, alarm.source, alarm.lock.shape],
+  damage: (sighting) => [pieceOf(sighting, { table: sighting.alarm.subject })],
+};

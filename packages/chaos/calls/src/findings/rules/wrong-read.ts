@@ -1,0 +1,28 @@
+import type { Compared } from '../../cases/violation.ts';
+import { operationsOf } from '../occurrence.ts';
+import { atEach, atFaultedCall } from '../pieces.ts';
+import { traitsOfCall } from '../traits.ts';
+import type { Rule } from './rule.ts';
+
+type WrongResponse = { status: number; content?: 'lacking' | 'other' | undefined };
+
+declare module '../../cases/violation.ts' {
+  interface Evidence {
+    'wrong-read': Compared & WrongResponse;
+  }
+}
+
+export const wrongRead: Rule<'wrong-read'> = {
+  check: 'correct-reads',
+  consequence: 'data',
+  title: ({ who, failure }) => `${who} gives a wrong answer when ${failure}`,
+  sentence: describeRead,
+  cure: 'Respond with 503 when a query fails. Keep 404 and empty results for a query that has succeeded.',
+  traits: (sighting) => [...operationsOf(sighting), ...traitsOfCall(sighting)],
+  damage: (sighting) => atEach(sighting, atFaultedCall(sighting)),
+};
+
+export function describeRead({ status, content }: WrongResponse): string {
+  const remarks = { lacking: ', and without data that is stored', other: ', and with other content' };
+  return `the read responds with ${status}${content === undefined ? '' : remarks[content]}`;
+}

@@ -1,0 +1,222 @@
+import { type Fact, STEP } from '../effects/facts.ts';
+import { Grader, type Grounds } from '../effects/grader.ts';
+import { type Line, Masks } from '../effects/masks.ts';
+import { columnName } from '../effects/names.ts';
+import { type Noise, withNoiseMarked } from '../effects/noise.ts';
+import { isWrittenBy } from '../effects/roles.ts';
+import { isError } from '../effects/status.ts';
+import { commonTo, type Point } from '../trace/call.ts';
+import { type Entry, NotServed, type Reply, type Scenario } from './entry.ts';
+import { Execution, withLanesSwapped } from './execution.ts';
+import type { Instruments } from './instruments.ts';
+
+/** A run without a fault, in which each request has ended before the next. */
+export interface Sample {
+  readonly facts: readonly Fact[];
+  readonly lacksReads?: boolean;
+  readonly responses: readonly Fact[];
+  readonly replies: readonly (Reply | undefined)[];
+  /** The calls of each request. */
+  readonly traces: readonly (readonly Point[])[];
+  /** The time that its origin took, and that of its requests with the reading of their effect. */
+  readonly originMs?: number;
+  readonly requestsMs?: number;
+}
+
+/** The runs of one order. Every further one may teach the masks more. */
+export interface Reference {
+  readonly scenario: Scenario;
+  /** Indices of requests. */
+  readonly order: readonly number[];
+  readonly samples: Sample[];
+  /** It takes no runs of its own, since this reference has the same ones in the other lanes. */
+  readonly mirrors?: Reference;
+}
+
+/** A pool may still hold connections that an earlier case has broken. */
+const TRIES = 3;
+
+export const entryIn = ({ scenario }: Reference): Entry => scenario.entries[0]!;
+
+export const callsOf = ({ samples }: Reference, request = 0): readonly Point[] =>
+  // How often a worker wakes up depends on chance.
+  commonTo(samples.map(({ traces }) => traces[request]!)).filter(
+    ({ isBlocking, occurrence }) => !isBlocking || occurrence === 1,
+  );
+
+const mirrored = ({ replies, traces, responses, ...sample }: Sample, entry: Entry): Sample => ({
+  ...sample,
+  replies: [replies[1], replies[0]],
+  traces: [traces[1] ?? [], traces[0] ?? []],
+  responses: withLanesSwapped(responses, entry),
+});
+
+export type Sampling = Instruments & { readonly sampler: Sampler };
+
+/** Takes the runs without a fault for one entry, and keeps their masks. A column that varies here may decide for another entry. */
+export class Sampler {
+  readonly masks: Masks;
+  readonly #instruments: Instruments;
+  readonly #noise: Noise | undefined;
+  #sparesReads: boolean;
+  #isOfQuery = false;
+
+  /** @param sparesReads no read is sent until a case has a difference to grade */
+  constructor(instruments: Instruments, sparesReads = false, noise?: Noise) {
+    this.masks = new Masks(instruments.application.requests.ignore);
+    this.#instruments = instruments;
+    this.#noise = noise;
+    this.#sparesReads = sparesReads;
+  }
+
+  get sendsReads(): boolean {
+    return !this.#sparesReads;
+  }
+
+  /** Learns the calls and the effect of one entry. @throws NotServed */
+  async learn(scenario: Scenario): Promise<Reference> {
+    this.#isOfQuery = scenario.entries[0]!.isQuery === true;
+    if (!this.#sparesReads) await this.#maskEffectsOfReads(scenario);
+    const plain = await this.reference(scenario, [0], 3);
+    await this.#maskSequences(plain);
+    return plain;
+  }
+
+  /** @throws NotServed */
+  begin(scenario: Scenario): Promise<Execution> {
+    return Execution.begin(this.#instruments, scenario, () => !this.#sparesReads);
+  }
+
+  readonly graderFor = (grounds: Grounds): Grader => {
+    const { recorder, stores, application } = this.#instruments;
+    return new Grader({
+      compared: application.requests.compare ?? [],
+      hasDatabase: stores.hasDatabase,
+      isOfQuery: this.#isOfQuery,
+      isOfRequest: (fact) =>
+        recorder.durableCalls.some((call) => (!call.isOfJob || call.http !== undefined) && isWrittenBy(fact, call)),
+      ...grounds,
+    });
+  };
+
+  async reference(scenario: Scenario, order: readonly number[], times: number): Promise<Reference> {
+    const reference = { scenario, order, samples: [] };
+    await this.extend(reference, times);
+    return reference;
+  }
+
+  /** The reference with the lanes swapped, for a request and its duplicate. It has to be extended after its original. */
+  async mirror(original: Reference): Promise<Reference> {
+    const reference = { ...original, order: original.order.map((lane) => 1 - lane), samples: [], mirrors: original };
+    await this.extend(reference, 0);
+    return reference;
+  }
+
+  async extend(reference: Reference, times: number): Promise<void> {
+    const { scenario, order, samples, mirrors } = reference;
+    if (mirrors !== undefined) {
+      samples.splice(0, samples.length, ...mirrors.samples.map((one) => mirrored(one, entryIn(mirrors))));
+      return this.masks.learn(samples.map(({ facts, responses }) => [...facts, ...responses]));
+    }
+    const replaced = samples[0]?.lacksReads ? samples.length : 0;
+    if (replaced > 0) await this.#beginReads(scenario);
+    const isCostly = scenario.origin.isFresh && (samples.length > 0 || order.length === 0);
+    for (let time = 0; time < Math.max(isCostly ? 1 : times, replaced); time++)
+      samples.push(await this.#sample(reference));
+    this.masks.learn(samples.map(({ facts, responses }) => [...facts, ...responses]));
+    samples.splice(0, replaced);
+  }
+
+  /** Runs the order of a reference once more, and learns nothing from it. */
+  async repeat({ scenario: { entries }, order }: Reference, execution: Execution) {
+    const { recorder, deferral } = this.#instruments;
+    const traces: (readonly Point[])[] = [];
+    let first: Reply | undefined;
+    for (const lane of order) {
+      await recorder.begin();
+      const reply = await execution.complete(lane, first === undefined);
+      traces[lane] ??= [...recorder.trace];
+      const isAwaited = first === undefined && reply.outcome === 'accepted' && reply.entry.isAwaited;
+      if (isAwaited && entries.length === 1 && (order.length === 1 || !deferral.isActive)) await reply.untilShown?.();
+      if (reply.entry.effect !== 'read') first ??= reply;
+    }
+    return { first, ...(await this.sampleOf(execution, traces)) };
+  }
+
+  async sampleOf(execution: Execution, traces: Sample['traces']): Promise<Sample> {
+    const [facts, { replies }] = [await execution.observe(), execution];
+    return { facts, traces, replies, responses: execution.responses(), lacksReads: this.#sparesReads };
+  }
+
+  /** The facts under the present masks. */
+  linesOf(facts: readonly Fact[]): readonly Line[] {
+    const lines = this.masks.linesOf(facts);
+    const noise = this.#noise;
+    const { compare = [] } = this.#instruments.application.requests;
+    return noise === undefined ? lines : lines.map((line) => withNoiseMarked(line, noise, compare));
+  }
+
+  readonly effectOf = ({ samples }: Reference): readonly Line[] => this.linesOf(samples[0]!.facts);
+
+  /** Names the data in which a mask may hide a finding. */
+  listMasks(): void {
+    const { log } = this.#instruments;
+    const isData = ({ expires, isOfQueueLibrary }: Fact): boolean => !expires && !isOfQueueLibrary;
+    for (const { kind, subject } of this.masks.unsteady.filter(isData))
+      log.leaveOut(`the ${kind} rows of ${subject}`, 'they also come and go without a fault, so they are not compared');
+    for (const { like, path } of this.masks.blindSpots.filter((mask) => isData(mask.like)))
+      log.leaveOut(
+        `the column ${like.subject}.${columnName(path) || 'value'}`,
+        'reads change it, or it varies without a fault, so it is not compared',
+      );
+  }
+
+  async #beginReads(scenario: Scenario): Promise<void> {
+    if (!this.#sparesReads) return;
+    this.#sparesReads = false;
+    await this.#maskEffectsOfReads(scenario);
+    // The reads may excuse the difference, as a new mask would.
+    this.masks.version += 1;
+  }
+
+  /** A case reads more often than a reference, so the changes of reads that `readsOf` does not know, such as stamps, are masked. */
+  async #maskEffectsOfReads(scenario: Scenario): Promise<void> {
+    const execution = await this.begin(scenario);
+    const reply = await execution.complete(0, true);
+    if (reply.outcome !== 'accepted') throw new NotServed(reply);
+    await this.#instruments.deferral.finish();
+    if (reply.entry.isAwaited) await reply.untilShown?.();
+    await this.#instruments.stores.mark();
+    this.masks.learn([await execution.observe(), await execution.observe()]);
+  }
+
+  /** A stamp from a sequence looks like a counter, until a request on another item comes between. Its gaps mean nothing. */
+  async #maskSequences(plain: Reference): Promise<void> {
+    const { scenario, samples } = plain;
+    const counters = (facts: readonly Fact[]) =>
+      facts.filter(({ fields }) => [...fields.keys()].some((path) => path.endsWith(STEP)));
+    const usual = counters(samples[0]!.facts);
+    if (!scenario.origin.makesItem || this.#instruments.requester.gateBefore(entryIn(plain)) || usual.length === 0)
+      return;
+    const [late, between] = [await this.begin(scenario), await this.begin(scenario)];
+    for (const execution of [between, late]) {
+      await execution.fromNow();
+      if ((await execution.complete(0, true)).outcome !== 'accepted') return;
+    }
+    const found = counters(await late.observe());
+    if (usual.length === found.length) this.masks.learn([usual, found]);
+  }
+
+  async #sample(reference: Reference, triesLeft = TRIES): Promise<Sample> {
+    const { processes, recorder } = this.#instruments;
+    await processes.revive();
+    const beganMs = recorder.nowMs;
+    const execution = await this.begin(reference.scenario);
+    const sentMs = recorder.nowMs;
+    const { first, ...sample } = await this.repeat(reference, execution);
+    if (triesLeft > 1 && [first, ...sample.facts.map(({ status }) => status)].some(isError))
+      return this.#sample(reference, triesLeft - 1);
+    if (reference.scenario.entries.length === 1 && first && first.outcome !== 'accepted') throw new NotServed(first);
+    return { originMs: sentMs - beganMs, requestsMs: recorder.nowMs - sentMs, ...sample };
+  }
+}

@@ -1,0 +1,51 @@
+import { traitsOf } from '@qflow/protocols';
+import { type Point, plainTable } from './call.ts';
+
+/** The table in which a statement locks rows that were there before. */
+export function tableLockedBy({ shape, touches, protocol, isEmpty }: Point): string | undefined {
+  const locks = /^(update|delete) | for (no key )?update\b/.test(shape) && traitsOf(protocol).hasTransactions;
+  return locks && !isEmpty && touches.length > 0 ? plainTable(touches[0]!) : undefined;
+}
+
+/** The calls of each transaction. */
+export function transactionsIn(calls: readonly Point[]): readonly (readonly Point[])[] {
+  return [...new Set(calls.map(({ connection }) => connection))].flatMap((own) => {
+    const all: Point[][] = [[]];
+    for (const call of calls.filter(({ connection }) => connection === own)) {
+      if (call.isInTransaction) all.at(-1)!.push(call);
+      else all.push([]);
+    }
+    return all.filter(({ length }) => length > 0);
+  });
+}
+
+/** The first call that locks each table, in their order. */
+export const firstLocksIn = (transaction: readonly Point[]): readonly Point[] =>
+  [...new Set(transaction.flatMap((call) => tableLockedBy(call) ?? []))].map(
+    (table) => transaction.find((call) => tableLockedBy(call) === table)!,
+  );
+
+/** For each transaction, the tables that it locks, in their order. */
+export const lockOrdersIn = (calls: readonly Point[]): readonly (readonly string[])[] =>
+  transactionsIn(calls).map((one) => firstLocksIn(one).map((call) => tableLockedBy(call)!));
+
+/** Whether one order goes on from the lock at this place to a table that another order locks earlier. */
+export const isCrossedAt = (
+  order: readonly string[],
+  place: number,
+  others: ReturnType<typeof lockOrdersIn>,
+): boolean =>
+  others.some((other) => {
+    const earlier = other.slice(0, Math.max(0, other.indexOf(order[place]!)));
+    return order.slice(place + 1).some((table) => earlier.includes(table));
+  });
+
+/** The calls after which a transaction holds a lock that the other entry needs, and still needs one that the other takes first. */
+export function callsBetweenLocks(own: readonly Point[], other: readonly Point[]): readonly Point[] {
+  const others = lockOrdersIn(other);
+  return transactionsIn(own).flatMap((transaction) => {
+    const locks = firstLocksIn(transaction);
+    const order = locks.map((call) => tableLockedBy(call)!);
+    return locks.filter((_, place) => isCrossedAt(order, place, others));
+  });
+}

@@ -1,0 +1,22 @@
+import { areEqual, storedIn } from '../effects/compare.ts';
+import { nameOfFact } from '../effects/facts.ts';
+import type { Execution } from '../harness/execution.ts';
+import { callsOf, type Reference, type Sampler } from '../harness/sampler.ts';
+import { hasData, isOneOf } from '../trace/call.ts';
+
+/**
+ * No rewind reaches the memory of a server, so cases on rewound data count only if a reference still repeats after them.
+ * `isWhole`: its entries end as usual, and change each table. `isExact`: they also make each call, and leave the same lines.
+ */
+export async function repeatAfterRewind(sampler: Sampler, reference: Reference, execution: Execution) {
+  const { order, samples } = reference;
+  const { facts, replies, traces } = await sampler.repeat(reference, execution);
+  const usual = sampler.effectOf(reference);
+  const isWhole =
+    order.every((lane) => replies[lane]!.outcome === samples[0]!.replies[lane]!.outcome) &&
+    storedIn(usual).every(({ name, fact }) => fact.expires || facts.some((one) => nameOfFact(one) === name));
+  const isAlike = (lane: number): boolean =>
+    replies[lane]!.code === samples[0]!.replies[lane]!.code &&
+    callsOf(reference, lane).every((call) => !hasData(call) || isOneOf(call, traces[lane]!));
+  return { replies, isWhole, isExact: isWhole && order.every(isAlike) && areEqual(usual, sampler.linesOf(facts)) };
+}

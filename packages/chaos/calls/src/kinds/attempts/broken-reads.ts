@@ -1,0 +1,122 @@
+import { type Attempt, NOTHING } from '../../cases/case.ts';
+import { type Alarm, brokenReadIn, compared, storedDifferences } from '../../cases/violation.ts';
+import { onlyWarns } from '../../findings/policy.ts';
+import { rules } from '../../findings/rules/catalogue.ts';
+import { linesIn, type Mismatch, mismatchOf, pathsThatDiffer, storedIn } from '../../instruments/effects/compare.ts';
+import { allPairsIn, type Graded } from '../../instruments/effects/grader.ts';
+import { isError } from '../../instruments/effects/status.ts';
+import type { Read, Scenario } from '../../instruments/harness/entry.ts';
+import type { Execution } from '../../instruments/harness/execution.ts';
+import { readsOf } from '../../instruments/harness/reads.ts';
+import { isAmong } from '../../instruments/trace/call.ts';
+import { type Context, once } from './context.ts';
+
+/** The reads that query a changed table come first. */
+const MOST_READS = 200;
+
+interface Repeat {
+  readonly scenario: Scenario;
+  /** The orders of its entries whose ends are sound. */
+  readonly orders: readonly (readonly number[])[];
+  /** Runs the fault or the race once more. Null: its call was not made. */
+  disturb(execution: Execution): Promise<object | null>;
+}
+
+/** By the kind of leftover, since many cases leave the same. */
+const resultsOf = once(() => new Map<string, Alarm['brokenRead']>());
+
+/**
+ * Sends all recorded reads after a case that has left other data. One that then fails makes a failure of any warning.
+ * Reads may write, so they get a repeat of the case for themselves.
+ */
+export async function withBrokenReads(
+  context: Context,
+  attempt: Attempt | null,
+  repeat: Repeat,
+): Promise<Attempt | null> {
+  const alarms = attempt?.alarms ?? [];
+  const alarm = alarms.find((one) => one.when === undefined && storedDifferences(one).length > 0);
+  if (attempt === null || alarm === undefined || !hasUnsentReads(context, repeat) || brokenReadIn(alarm))
+    return attempt;
+  // Such a failure would come again, and explains any read.
+  if (alarms.some(({ rule }) => rules[rule].needsRestart || rule === 'crash' || rule === 'invariant')) return attempt;
+
+  const results = resultsOf(context);
+  const leftover = JSON.stringify(
+    storedDifferences(alarm).map((pair) => [pair.map((line) => line?.name), pathsThatDiffer(...pair)]),
+  );
+  // A read that has had no time to recover must not decide a whole attempt.
+  const key = context.verifier.isBrief && !results.has(leftover) ? `brief ${leftover}` : leftover;
+  const failure = onlyWarns(alarm.rule) ? failureFrom(alarm) : alarm;
+  if (!results.has(key))
+    await context.verifier.checked(async () => {
+      results.set(key, await findBrokenRead(context, failure, repeat));
+      return NOTHING;
+    }, true)();
+  const brokenRead = results.get(key);
+  if (brokenRead === undefined) return attempt;
+  const warnings = alarms.filter(({ rule }) => onlyWarns(rule));
+  return {
+    ...attempt,
+    alarms: [
+      { ...failure, brokenRead, isRaisedByRead: failure !== alarm },
+      ...alarms.filter((one) => one !== alarm && !warnings.includes(one)),
+    ],
+  };
+}
+
+function hasUnsentReads({ subject: { allReads = [] }, sampler }: Context, { scenario }: Repeat): boolean {
+  const sent = sampler.sendsReads ? readsOf(scenario).sent.flatMap(({ address }) => address ?? []) : [];
+  return allReads.some(({ address }) => address === undefined || !sent.includes(address));
+}
+
+/** As the oracles would have judged with that read among theirs. */
+function failureFrom({ effect, comparedWith }: Alarm): Alarm {
+  const { after, differences, left } = effect!;
+  const gravest = (graded: Graded): Mismatch =>
+    storedIn(linesIn(graded)).length > 0 ? graded : mismatchOf(allPairsIn(graded));
+  const evidence = { effect: effect!, ...compared(gravest(differences), after === 'race' ? comparedWith : undefined) };
+  if (left !== undefined) return { rule: 'half-done', left: gravest(left).extra, isLeftToJob: false, ...evidence };
+  return { rule: after === 'race' ? 'no-serial-order' : 'incomplete', ...evidence };
+}
+
+async function findBrokenRead(context: Context, failure: Alarm, { scenario, orders, disturb }: Repeat) {
+  const { sampler, requester, processes, verifier, subject, log } = context;
+  async function failing(reads: readonly Read[]) {
+    const found = new Map<Read, number>();
+    for (const read of reads) {
+      await processes.revive();
+      const status = await requester.send(read.invoke);
+      if (isError(status)) found.set(read, status.code);
+    }
+    return found;
+  }
+  const isDisturbed = async () => (await disturb(await sampler.begin(scenario))) !== null;
+
+  const tables = storedDifferences(failure).map(([expected, found]) => (expected ?? found)!.fact.subject);
+  const isFar = ({ touches = [] }: Read): number => Number(!tables.some((table) => isAmong(table, touches)));
+  const all = subject.allReads!.toSorted((one, other) => isFar(one) - isFar(other));
+  if (all.length > MOST_READS)
+    log.leaveOut(
+      `${all.length - MOST_READS} of the ${all.length} recorded reads`,
+      `a leftover gets the ${MOST_READS} that most likely show it`,
+    );
+  let suspects = (await isDisturbed()) ? [...(await failing(all.slice(0, MOST_READS))).keys()] : [];
+  // A read of a later moment may fail here anyway, for lack of its item.
+  for (const order of orders) {
+    if (suspects.length === 0) return undefined;
+    const execution = await sampler.begin(scenario);
+    for (const lane of order) await execution.complete(lane);
+    const usual = await failing(suspects);
+    suspects = suspects.filter((one) => !usual.has(one));
+  }
+  if (suspects.length === 0 || !(await isDisturbed())) return undefined;
+  const [broken] = await verifier.untilRight(async () =>
+    [...(await failing(suspects))].map(([{ name }, status]) => ({
+      ...failure,
+      subject: name,
+      brokenRead: { name, status },
+    })),
+  );
+  return broken?.brokenRead;
+}

@@ -1,0 +1,115 @@
+import type { CaseStep } from '@qflow/core';
+import { traitsOf } from '@qflow/protocols';
+import type { Attempt } from '../../cases/case.ts';
+import { type Alarm, compared, minorAlarm, minorIn } from '../../cases/violation.ts';
+import { linesIn, pairsIn, storedIn } from '../../instruments/effects/compare.ts';
+import { STEP } from '../../instruments/effects/facts.ts';
+import type { Line } from '../../instruments/effects/masks.ts';
+import { isWrittenBy } from '../../instruments/effects/roles.ts';
+import { sendIntoTrap } from '../../instruments/harness/trapped.ts';
+import type { Point } from '../../instruments/trace/call.ts';
+import { type Habits, leasesIn } from './command-habits.ts';
+import { describeFault, isOfEntry, LANES, stepsOfRequest } from './inject.ts';
+import type { FaultContext } from './model.ts';
+import { type Expected, judgeAcknowledged, withBestEffort } from './oracle.ts';
+import { type CallFault, isKill } from './plan.ts';
+import { sendAndRest, sendWithFault } from './write.ts';
+
+export const LANES_OF_COMMAND = LANES.with(0, 'the command');
+
+const isUnfinished = ({ rule }: Alarm): boolean => rule === 'incomplete' || rule === 'lost-job';
+
+/** After a disturbed run and the next one, the work of one run is done, and none of it twice. */
+export function judgeRuns(found: readonly Line[], expected: Expected): readonly Alarm[] {
+  const { whole, twice, grader } = expected;
+  const [ofOne, ofTwo] = [grader.grade(whole, found), grader.grade(twice, found)];
+  const [nearest] = [ofOne, ofTwo]
+    .filter((one) => linesIn(one).length === 0)
+    .sort((one, other) => one.minor.length - other.minor.length);
+  if (nearest !== undefined) return minorIn(nearest);
+  // A command that takes a few rows in each run has gone on to further ones.
+  const has = (lines: readonly Line[], { text }: Line): boolean => lines.some((one) => one.text === text);
+  const further = pairsIn(grader.grade(whole, twice)).flatMap(([earlier, line]) =>
+    earlier === undefined && has(found, line!) && !has(whole, line!) ? line! : [],
+  );
+  return judgeAcknowledged(found, { ...expected, whole: [...whole, ...further] });
+}
+
+/** One fault at one call of a command. Its scheduler runs it again whatever its exit code was, so only the state after that counts. */
+export async function faultCommand(
+  context: FaultContext,
+  { leases }: Habits,
+  point: Point,
+  fault: CallFault,
+): Promise<Attempt | null> {
+  const { sampler, plain, model, verifier, stores, recorder } = context;
+  const execution = await sampler.begin(plain.scenario);
+  const reply = await sendWithFault(context, execution, point, fault);
+  if (reply === null) return null;
+  const expected = model.expected();
+  const command = isOfEntry(context, point) ? reply.entry.name : undefined;
+  const { event, mark } = describeFault(context, point, fault, expected.calls, command);
+  const steps: CaseStep[] = [...stepsOfRequest(context, reply, execution.words, mark)];
+  const attempt = (alarms: readonly Alarm[]): Attempt => ({ event, alarms, steps, lanes: LANES_OF_COMMAND });
+  if (reply.meaning === 'timeout') return attempt([{ rule: 'hang', subject: point.dependency, sender: 'request' }]);
+
+  async function graded(alarm: Alarm): Promise<Alarm> {
+    if (!isUnfinished(alarm)) return { ...alarm, when: 'retried' };
+    const evidence = compared(alarm.mismatch!);
+    const changes = await stores.changes();
+    // A lock that no run releases is left without a fault too. It shows in a run that never gets to its database.
+    const isTurnedAway =
+      stores.hasDatabase &&
+      changes.some(({ expires }) => expires) &&
+      recorder.trace.every(({ protocol }) => traitsOf(protocol).usuallyCaches);
+    if (isTurnedAway || leasesIn(changes).some((one) => !leases.includes(one)))
+      return { rule: 'blocked-retry', status: execution.replies[0]!.code, ...evidence };
+    // No command can send a mail exactly once. But it learns of a mail that has failed, and can keep that one due.
+    const hasSeenFailure = !isKill(fault) && evidence.mismatch.missing.some(({ fact }) => isWrittenBy(fact, point));
+    const excused = hasSeenFailure ? alarm : withBestEffort(alarm, expected);
+    return excused === alarm ? { rule: 'stuck-retry', ...evidence } : { rule: 'lost-message', ...evidence };
+  }
+  const judge = async () => judgeRuns(sampler.linesOf(await execution.observe()), expected);
+  steps.push({ lane: 0, kind: 'note', text: 'the next run' }, ...(await sendAndRest(context, execution)));
+  let looks = 0;
+  const lasting = await verifier.untilRight(async () => {
+    if (execution.replies[0]!.meaning === 'timeout')
+      return [{ rule: 'hang', subject: 'the next run', sender: 'retry' }];
+    // The claim of the disturbed run may have expired by now.
+    if (looks++ > 0 && (await judge()).some(isUnfinished)) await sendAndRest(context, execution);
+    const alarms: Alarm[] = [];
+    for (const alarm of await judge()) alarms.push(await graded(alarm));
+    return alarms;
+  });
+  const [first] = lasting;
+  const isHonest = first?.rule === 'stuck-retry' && !isKill(fault) && (await hasNotedFailure(context, point, first));
+  return attempt(isHonest ? [minorAlarm('error-path', first.mismatch)] : lasting);
+}
+
+/** Whether a row has a value such as `failed`, which a sound run has neither at this call nor in the end. */
+async function hasNotedFailure(
+  context: FaultContext,
+  point: Point,
+  { mismatch }: Alarm<'stuck-retry'>,
+): Promise<boolean> {
+  const { sampler, plain, recorder, model } = context;
+  const { whole, grader } = model.expected();
+  const valuesIn = (lines: readonly Line[]) =>
+    storedIn(lines).flatMap(({ name, fields }) =>
+      [...fields].flatMap(([path, text]) => (text.startsWith(STEP) ? [] : `${name} ${path} ${text}`)),
+    );
+  const unusual = valuesIn(mismatch.extra).filter((one) => !valuesIn(whole).includes(one));
+  if (unusual.length === 0 || linesIn(mismatch).some((line) => grader.isInsistedOn(line))) return false;
+  const passing: string[] = [];
+  for (const action of ['hold-request', 'hold'] as const) {
+    const execution = await sampler.begin(plain.scenario);
+    const { request, isTrapped } = await sendIntoTrap(context, point, action, execution.send);
+    if (!isTrapped) return false;
+    passing.push(...valuesIn(sampler.linesOf(await execution.observeStores())));
+    await recorder.tap.release('deliver');
+    await request;
+    await execution.rest();
+  }
+  // A claim also has a time or a token, which differs in each run. So no part of it may be left.
+  return !unusual.some((one) => passing.includes(one)) && unusual.some((one) => /\s[a-z_]+$/i.test(one));
+}

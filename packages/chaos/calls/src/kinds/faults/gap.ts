@@ -1,0 +1,81 @@
+import { groupsOf } from '@qflow/core';
+import {
+  factOf,
+  isStored,
+  type LinePair,
+  mismatchOf,
+  pairsIn,
+  pathsThatDiffer,
+} from '../../instruments/effects/compare.ts';
+import { isIdColumn, ONCE, STATUS, STEP } from '../../instruments/effects/facts.ts';
+import { spelt } from '../../instruments/effects/generated.ts';
+import type { Graded } from '../../instruments/effects/grader.ts';
+import type { Line } from '../../instruments/effects/masks.ts';
+import { isRenumbered } from './oracle.ts';
+
+/** An id of one new row: without the fault, and after the retry. */
+type Move = readonly [from: string, to: string];
+
+const DIGITS = /\d+/g;
+const shapeOf = (text: string): string => text.replace(DIGITS, '#');
+const numbersIn = (text: string): readonly string[] => (text.match(DIGITS) ?? []).map((one) => String(BigInt(one)));
+const byNumber = new Intl.Collator('en', { numeric: true }).compare;
+const valuesAt = (line: Line | undefined, path: string): readonly string[] =>
+  (line?.fact.fields.get(path) ?? []).map((value) => spelt(value, 'renamed')).sort(byNumber);
+
+/**
+ * Whether a retry differs only in the ids of its new rows, and in the fields that point to those rows. The failed request must have
+ * left nothing: a count that both attempts have raised may equal the new id, too.
+ * @param mayDerive new rows and reads may also differ in other numbers, such as a check digit
+ */
+export function isGap(mismatch: Graded, whole: readonly Line[], found: readonly Line[], mayDerive: boolean): boolean {
+  const ids = newIdsOf(mismatch, whole, found);
+  const pairs = pairsIn(mismatch);
+  const follows = (pair: LinePair): boolean => pathsThatDiffer(...pair).every((path) => followsAt(pair, path, ids));
+  if (!pairs.some(isStored) || pairs.some((pair) => pair.includes(undefined) || pointsElsewhere(pair, ids)))
+    return false;
+  if (pairs.every(follows)) return true;
+  return (
+    mayDerive && isRenumbered(mismatchOf(pairs.filter((pair) => factOf(pair).kind !== 'changed' || !follows(pair))))
+  );
+}
+
+const zipped = (from: readonly string[], to: readonly string[]): readonly Move[] =>
+  from.length === to.length ? from.map((one, at): Move => [one, to[at]!]).filter(([one, other]) => one !== other) : [];
+const movesAt = ([expected, found]: LinePair, path: string): readonly Move[] =>
+  zipped(numbersIn(valuesAt(expected, path).join()), numbersIn(valuesAt(found, path).join()));
+const movesIn = (pair: LinePair): readonly Move[] =>
+  [...factOf(pair).fields.keys()].flatMap((path) => (path.endsWith(STEP) ? [] : movesAt(pair, path)));
+const isAmong = ([from, to]: Move, moves: readonly Move[]): boolean =>
+  moves.some((one) => one[0] === from && one[1] === to);
+
+/** The keys of the new rows, and the numbers that they have from an excused counter. */
+function newIdsOf({ minor }: Graded, whole: readonly Line[], found: readonly Line[]): readonly Move[] {
+  const ofCounters = minor.flatMap(({ pair }) => movesIn(pair));
+  const keyOf = (line?: Line): string => line?.fact.newKey ?? '';
+  const rows = [...whole, ...found].filter(({ fact }) => fact.kind === 'added');
+  const usual = new Set(whole);
+  return groupsOf(rows, ({ text }) => shapeOf(text)).flatMap((alike) => {
+    alike.sort((one, other) => byNumber(keyOf(one), keyOf(other)));
+    const ofRetry = alike.filter((line) => !usual.has(line));
+    return alike
+      .filter((line) => usual.has(line) && !minor.some(({ pair }) => pair[0] === line))
+      .flatMap((line, at) => [
+        ...zipped(numbersIn(keyOf(line)), numbersIn(keyOf(ofRetry[at]))),
+        ...movesIn([line, ofRetry[at]]).filter((move) => isAmong(move, ofCounters)),
+      ]);
+  });
+}
+
+function followsAt(pair: LinePair, path: string, ids: readonly Move[]): boolean {
+  const [expected, found] = pair.map((line) => shapeOf(valuesAt(line, path).join()));
+  const moves = path === STATUS || path === ONCE ? [] : movesAt(pair, path);
+  return expected === found && moves.length > 0 && moves.every((move) => isAmong(move, ids));
+}
+
+/** A column that had the id of a new row, and now has another. */
+const pointsElsewhere = (pair: LinePair, ids: readonly Move[]): boolean =>
+  pathsThatDiffer(...pair)
+    .filter(isIdColumn)
+    .flatMap((path) => movesAt(pair, path))
+    .some((move) => ids.some(([from]) => from === move[0]) && !isAmong(move, ids));

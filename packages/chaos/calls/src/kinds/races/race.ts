@@ -1,0 +1,122 @@
+import { type Attempt, type Case, NOTHING } from '../../cases/case.ts';
+import type { Step } from '../../cases/steps.ts';
+import { type Alarm, minorAlarm } from '../../cases/violation.ts';
+import { isFailure, onlyWarns } from '../../findings/policy.ts';
+import type { Line } from '../../instruments/effects/masks.ts';
+import { type Execution, LETTERS } from '../../instruments/harness/execution.ts';
+import { brief } from '../../instruments/trace/call.ts';
+import { withBrokenReads } from '../attempts/broken-reads.ts';
+import { type Context, once } from '../attempts/context.ts';
+import { caseRequest } from '../attempts/request.ts';
+import type { Verifier } from '../attempts/verifier.ts';
+import { holdWhileJobRuns } from './before-job.ts';
+import type { Expected } from './endings.ts';
+import { judgeStatuses } from './errors.ts';
+import type { Hold } from './holds.ts';
+import { interleave } from './interleave.ts';
+import { judgeState } from './oracle.ts';
+import type { Orders } from './orders.ts';
+import { RewoundRaces } from './rewound.ts';
+import { hasYielded } from './yielding.ts';
+
+const rewoundRacesOf = once((context) => new RewoundRaces(context));
+
+export function raceOf(context: Context, orders: Orders, hold: Hold): Case {
+  const { calls, callsAsSecond, serial, relearn, recheck } = orders;
+  const passed = rewoundRacesOf(context).add(serial, (execution) => passesOn(context, execution, orders, hold));
+  const attempt = context.verifier.checked(() => race(context, orders, hold), false);
+  const disturb = (execution: Execution) => raced(context, execution, orders, hold);
+  const repeat = { scenario: orders, orders: serial.map(({ order }) => order), disturb };
+  return {
+    requests: calls.map((own, lane) => caseRequest(context, orders, own, lane)),
+    attempt: async () => (await passed()) ?? withBrokenReads(context, await attempt(), repeat),
+    callsAsSecond,
+    relearn,
+    recheck,
+  };
+}
+
+/** Runs the race, and gives the means to judge it. Null: its call was not made. */
+async function raced(context: Context, execution: Execution, orders: Orders, hold: Hold) {
+  const { sampler, requester, log } = context;
+  const interleaving = await (hold.isBeforeJob ? holdWhileJobRuns : interleave)(context, execution, orders, hold);
+  if (interleaving === null) return null;
+  const { wait, midJob, steps } = interleaving;
+  if (wait === 'process' && !hold.point.isOfJob && requester.servers.length === 1)
+    log.leaveOut(
+      'races between two servers',
+      `a request waited inside the server, for a lock or a thread${context.sandbox ? '' : '; "nodes: 2" tests beyond that'}`,
+    );
+  const expected = orders.expected();
+  const calls = steps.flatMap(({ call }: Step) => call ?? []);
+  async function look(): Promise<readonly Alarm[]> {
+    const lines = sampler.linesOf(await execution.observe());
+    const replies = execution.replies.map((reply, lane) =>
+      reply && hasYielded(orders.entries, lane, steps, expected) ? { ...reply, outcome: 'refused' as const } : reply,
+    );
+    return judgeState({ replies, lines, calls, responses: sampler.linesOf(execution.responses()) }, expected, midJob);
+  }
+  return { steps, expected, look, ofResponses: judgeStatuses(execution, expected, steps) };
+}
+
+/** With one look, and no wait for repairs. */
+async function passesOn(context: Context, execution: Execution, orders: Orders, hold: Hold): Promise<boolean> {
+  const found = await context.verifier.checked(async () => {
+    const end = await raced(context, execution, orders, hold);
+    return end && { ...NOTHING, alarms: end.ofResponses.length > 0 ? end.ofResponses : await end.look() };
+  }, false)();
+  return found?.alarms.length === 0;
+}
+
+async function race(context: Context, orders: Orders, hold: Hold): Promise<Attempt | null> {
+  const { sampler, verifier, requester } = context;
+  const { held, point, action, isBeforeJob } = hold;
+  const execution = await sampler.begin(orders);
+  const end = await raced(context, execution, orders, hold);
+  if (end === null) return null;
+  const { steps, expected, look, ofResponses } = end;
+  const hangs = ofResponses.some(({ rule }) => rule === 'hang');
+  if (!hangs && !orders.isComplete() && (await look()).length > 0) {
+    await orders.complete();
+    return race(context, orders, hold);
+  }
+  const ofState = hangs || !orders.isComplete() ? [] : await judgeEnd(verifier, execution, expected, look);
+  const names = orders.names.map((name, lane) => `${LETTERS[lane]} (${name})`);
+  const placeOf = (lane: number) => (requester.servers.length > 1 ? ` at ${requester.servers[lane]!.name}` : '');
+  return {
+    event: `${point.isOfJob ? 'the job of ' : ''}${names[held]} was held ${action === 'hold' ? 'after' : 'before the commit of'} "${brief(point)}" while ${isBeforeJob ? 'the job of ' : ''}${names[1 - held]} ran`,
+    alarms: ofState.some(isFailure) ? ofState : [...ofResponses, ...ofState],
+    statuses: {
+      found: execution.replies.map((reply) => reply?.code),
+      sound: expected.endings.map(({ name, order, replies }) => ({
+        name,
+        isSerial: order.length === 2,
+        statuses: replies.map((reply) => reply?.code),
+      })),
+    },
+    lanes: orders.names.map((name, lane) => `${LETTERS[lane]}: ${name}${placeOf(lane)}`),
+    steps,
+  };
+}
+
+/** The loser of a race may leave rows that its retry uses, such as an empty cart. */
+async function judgeEnd(
+  verifier: Verifier,
+  execution: Execution,
+  expected: Expected,
+  look: () => Promise<readonly Alarm[]>,
+): Promise<readonly Alarm[]> {
+  const { replies } = execution;
+  const alarms = await verifier.untilRight(look);
+  const [first] = alarms;
+  const loser = replies.findIndex((reply) => reply?.outcome !== 'accepted');
+  if (first?.rule !== 'no-serial-order' || loser < 0) return alarms;
+  const { mismatch, comparedWith } = first;
+  const grader = expected.graderFor({ after: 'race', outcomes: [] });
+  const isLeftover = ({ fact }: Line): boolean => fact.kind === 'added' || fact.kind === 'shared';
+  if (mismatch.missing.length > 0 || !mismatch.extra.every((line) => isLeftover(line) && !grader.isInsistedOn(line)))
+    return alarms;
+  const { outcome } = await execution.complete(loser);
+  const isHealed = outcome === 'accepted' && (await look()).every(({ rule }) => onlyWarns(rule));
+  return isHealed ? [{ ...minorAlarm('retry', mismatch, comparedWith), effect: first.effect }] : alarms;
+}

@@ -1,0 +1,54 @@
+import { type Alarm, compared, minorIn } from '../../cases/violation.ts';
+import { linesIn } from '../../instruments/effects/compare.ts';
+import { type Fact, factsOf } from '../../instruments/effects/facts.ts';
+import { type Entry, exchangeOf, type Reply } from '../../instruments/harness/entry.ts';
+import { openStores } from '../../instruments/harness/instruments.ts';
+import type { Sampling } from '../../instruments/harness/sampler.ts';
+import { runStage, type Stage } from './stages.ts';
+
+/** Sequences skip numbers in a second attempt, and migration tools number and time their runs. */
+export const FIELDS_OF_ATTEMPT = /(^|[._])(id|batch|rank|duration|execution_time)$|Id$/;
+
+/** @property entry has to work after each start */
+export type Starting = Sampling & { readonly entry: Entry | undefined };
+
+export async function stateOf(context: Starting): Promise<readonly Fact[]> {
+  const { stores, requester } = context;
+  await openStores(context);
+  const facts = factsOf([...(await stores.changes()), ...(await stores.schema())], requester.newWords());
+  await stores.close();
+  return facts;
+}
+
+interface Disturbed {
+  readonly rule: 'broken-start' | 'single-use-command' | 'racing-starts';
+  readonly subject: string;
+  readonly error: string | undefined;
+  readonly comparedWith?: string;
+}
+
+/** Runs the stages after a disturbed one. They have to leave the usual state, and to serve. */
+export async function judgeStart(
+  context: Starting,
+  { rule, subject, error, comparedWith }: Disturbed,
+  later: readonly Stage[],
+  usual: readonly Fact[],
+): Promise<readonly Alarm[]> {
+  const { sampler } = context;
+  for (const stage of later) error ??= (await runStage(context, stage)).error;
+  const [clean, found] = [sampler.linesOf(usual), sampler.linesOf(await stateOf(context))];
+  const mismatch = sampler.graderFor({ after: 'fault', outcomes: [clean, found] }).grade(clean, found);
+  const exchange = error === undefined ? await failedExchange(context) : undefined;
+  return error === undefined && exchange === undefined && linesIn(mismatch).length === 0
+    ? minorIn(mismatch, comparedWith)
+    : [{ rule, error, exchange, ...compared(mismatch, comparedWith), subject }];
+}
+
+async function failedExchange({ entry, requester, recorder }: Starting): Promise<string | undefined> {
+  let reply: Reply | undefined;
+  async function isServed(): Promise<boolean> {
+    reply = await (await requester.fresh(entry!))();
+    return reply.outcome === 'accepted';
+  }
+  return !entry || (await recorder.until('repair', isServed, requester.withinMs)) ? undefined : exchangeOf(reply!);
+}

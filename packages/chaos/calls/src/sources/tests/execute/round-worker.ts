@@ -1,0 +1,243 @@
+import type { DataCopy } from '@qflow/core';
+import { unnamedIn } from '@qflow/systems';
+import type { Subject } from '../../../cases/subject.ts';
+import type { Obstacle } from '../../../plan/model/untested.ts';
+import type { Observation, Outcome, Probe } from '../observation.ts';
+import { outcomeOf } from '../observe/observer.ts';
+import type { Given } from '../worker/command.ts';
+import type { Confinement } from '../worker/confinement.ts';
+import type { Message } from '../worker/control.ts';
+import { isAmongContainers } from '../worker/outreach.ts';
+import { Pauses } from '../worker/pauses.ts';
+import { openCheckpoints } from '../worker/stores.ts';
+import { type Announced, endpointOf, type Follower, TestRun } from '../worker/test-run.ts';
+import {
+  declinedObstacle,
+  failedBehindLandlock,
+  failedCommandObstacle,
+  missedObstacle,
+  refusedDialObstacle,
+  refusedDialPart,
+} from '../worker/wording.ts';
+import type { Worker } from '../worker/worker.ts';
+import type { Visit } from './pause-plan.ts';
+import type { SharedFiles } from './shared-files.ts';
+
+/** The knowledge that all workers of one round share. */
+export interface Round {
+  /** The visits that a worker has taken. */
+  readonly taken: Set<Visit>;
+  /** The names of the observed tests, in their order. */
+  readonly names: readonly string[];
+  readonly files: SharedFiles;
+  readonly confinement: Confinement;
+  /** By the key of a stop: the obstacle that holds unless a later round gets further. */
+  readonly doubts: Map<string, Obstacle>;
+  isSkipped(endpoint: string): boolean;
+  isLate(): boolean;
+  /** Takes a replay that matches its observation, and gives the subjects that are due in this pause. */
+  onProbe(probe: Probe, pauses: Pauses, worker: Worker): AsyncIterable<Subject>;
+  /** For a request that no further run will make testable. */
+  onObstacle(observation: Observation, obstacle: Obstacle): void;
+  /** Whether a replay without the observed writes stands all the same, since no further way to run its test would help. */
+  takesWithoutWrites(observation: Observation): boolean;
+}
+
+const matches = (one: Outcome, { status, reportsError = one.reportsError }: Outcome): boolean =>
+  one.status === status && (one.reportsError ?? reportsError) === reportsError;
+
+/** The place of the stop at which the cases of a visit run. */
+const endOf = ({ stops }: Visit): number => stops.at(-1)!.order;
+
+const describe = ({ status, reportsError }: Outcome): string => `${status}${reportsError ? ' with errors' : ''}`;
+
+/** The reason why a replay cannot stand for the test's own request. A response that never ends is judged later. */
+function differenceOf({ outcome }: Observation, { response }: Probe, error: string): Obstacle | undefined {
+  if (outcome === undefined || (typeof response === 'string' && response !== 'broken')) return undefined;
+  if (response !== 'broken' && matches(outcome, response)) return undefined;
+  const replayed = response === 'broken' ? 'no response' : describe(response);
+  return { cause: 'replay-differs', own: describe(outcome), replayed, error };
+}
+
+/** Runs the tests of one worker once, and pauses them at the stops of its visits. */
+export class Visitor implements Follower {
+  /** The keys of the stops that need no further visit for their own sake. */
+  readonly reached = new Set<string>();
+  /** The visits that this worker has taken. */
+  readonly own = new Set<Visit>();
+  readonly #worker: Worker;
+  readonly #round: Round;
+  readonly #visits = new Map<string, Visit[]>();
+  readonly #stops = new Map<string, Observation>();
+  /** Replays that differ from their observation. The test's own response tells whether the replay or the test is to blame. */
+  readonly #suspects = new Map<string, Obstacle>();
+  /** The stop of the first pause. */
+  #firstPause: Observation | undefined;
+  #hasRunCases = false;
+  /** The last address outside the run that its command has tried. */
+  #refusedDial: string | undefined;
+  readonly #ofContainers = new Set<string>();
+  /** Of the last test that has failed. */
+  #error: string | undefined;
+  #begun = 0;
+  #pauses: Pauses | undefined;
+  #command: TestRun | undefined;
+
+  constructor(worker: Worker, round: Round, visits: readonly Visit[]) {
+    this.#worker = worker;
+    this.#round = round;
+    for (const visit of visits)
+      for (const stop of visit.stops) {
+        this.#stops.set(stop.key, stop);
+        this.#visits.set(stop.key, [...(this.#visits.get(stop.key) ?? []), visit]);
+      }
+  }
+
+  readonly on: NonNullable<Follower['on']> = { end: ({ error }) => (this.#error = error ?? this.#error) };
+
+  /** A test stays paused until the engine asks for the next subject. */
+  async *subjects(given: Given, copy: DataCopy | undefined): AsyncIterable<Subject> {
+    const { server, instruments } = this.#worker;
+    const { closedPorts, sandbox: wanted } = this.#round.confinement;
+    const sandbox = wanted && (await this.#worker.sandboxFor(wanted));
+    const stores = await this.#worker.freshStores(copy);
+    const checkpoints = await openCheckpoints(instruments.application, instruments.run.cluster);
+    const pauses = new Pauses(server, checkpoints);
+    const command = new TestRun(server, stores, this, checkpoints);
+    this.#pauses = pauses;
+    this.#command = command;
+    try {
+      for await (const announced of command.pauses({
+        ...given,
+        sandbox,
+        closedPorts,
+        isMigrated: copy !== undefined,
+      })) {
+        if (this.isLate()) return;
+        const onOpenTransaction = () => this.onDeclined(announced, { cause: 'transaction' });
+        try {
+          yield* pauses.during(() => this.#visit(announced, pauses), onOpenTransaction);
+        } finally {
+          // The end of the test process is only its consequence.
+          command.throwIfStopped();
+        }
+        if (this.isLate()) return;
+      }
+      for (const { what, why } of checkpoints.timeline.leftOut) instruments.log.leaveOut(what, why);
+    } finally {
+      await Promise.all([checkpoints.timeline.close(), this.#readRefusals()]);
+    }
+  }
+
+  /** Whether a pause before this stop may have kept its test from getting there. */
+  hasPausedBefore({ order }: Observation): boolean {
+    return this.#firstPause !== undefined && this.#firstPause.order < order;
+  }
+
+  /** The likely reason why its tests have missed a stop. */
+  get whyMissed(): Obstacle {
+    const { exit, lateRefusal } = this.#command ?? {};
+    if (this.#refusedDial !== undefined && lateRefusal === undefined) return refusedDialObstacle(this.#refusedDial);
+    if (this.#round.confinement.sandbox && this.#begun === 0 && exit?.code) return failedCommandObstacle(exit.summary);
+    if (this.#round.confinement.closedPorts && this.#error && !lateRefusal) return failedBehindLandlock(this.#error);
+    return missedObstacle(lateRefusal);
+  }
+
+  nameOf(test: string): string {
+    const { names } = this.#round;
+    const place = this.#begun++;
+    // Only a run of the whole command has tests with other names.
+    return names[place] === test || names.includes(test) ? test : (names[place] ?? test);
+  }
+
+  wants(announced: Announced): boolean {
+    const { taken, isSkipped } = this.#round;
+    const stop = this.#stops.get(announced.key);
+    this.#worker.instruments.outside.beforeRequest(announced.key);
+    this.#pauses!.note(announced, isSkipped);
+    if (stop === undefined || this.isLate()) return false;
+    if (stop.hasRoute && announced.route !== undefined && endpointOf(announced) !== stop.endpoint) return false;
+    const visits = this.#visits.get(stop.key)!.filter((visit) => this.own.has(visit) || !taken.has(visit));
+    for (const visit of visits.toSorted((one, other) => endOf(one) - endOf(other))) {
+      // While this worker runs the cases of an earlier visit, another one may take this visit.
+      const isBusy = [...this.own].some((one) => endOf(one) >= stop.order);
+      if (isBusy && endOf(visit) > stop.order) continue;
+      taken.add(visit);
+      this.own.add(visit);
+    }
+    return visits.length > 0;
+  }
+
+  onResponse({ key }: Announced, response: Message<'response'>): void {
+    const obstacle = this.#suspects.get(key);
+    if (obstacle !== undefined && matches(this.#stops.get(key)!.outcome!, outcomeOf(response)))
+      this.#giveUp(key, obstacle);
+  }
+
+  onDeclined({ key }: Announced, message: Message<'decline'>): void {
+    this.#giveUp(key, declinedObstacle(message));
+  }
+
+  dial({ target, isOfContainers }: Message<'dial'>) {
+    if (isOfContainers) this.#ofContainers.add(target);
+    return { isAllowed: !this.#refuses(target) };
+  }
+
+  write({ path }: Message<'write'>): void {
+    this.#round.files.claim(path, this.#worker);
+  }
+
+  isLate(): boolean {
+    return this.#round.isLate();
+  }
+
+  #refuses(target: string): boolean {
+    if (isAmongContainers(target, this.#ofContainers) || !this.#round.confinement.isForeign(target)) return false;
+    this.#refusedDial = target;
+    const { what, why } = refusedDialPart(target);
+    this.#worker.instruments.log.leaveOut(what, why);
+    return true;
+  }
+
+  /** The sandbox also knows the connections that no adapter has seen. */
+  async #readRefusals(): Promise<void> {
+    const { application, run } = this.#worker.instruments;
+    if (!this.#round.confinement.sandbox || run.signal.aborted) return;
+    for (const { host, port } of await unnamedIn(application, run.cluster)) this.#refuses(`${host}:${port ?? 443}`);
+  }
+
+  #giveUp(key: string, obstacle: Obstacle): void {
+    this.reached.add(key);
+    this.#round.onObstacle(this.#stops.get(key)!, obstacle);
+  }
+
+  async *#visit(announced: Announced, pauses: Pauses): AsyncIterable<Subject> {
+    const stop = this.#stops.get(announced.key)!;
+    this.#firstPause ??= stop;
+    const first = await pauses.probe(announced);
+    // A pool may also have handed out a connection that an earlier case has cut.
+    const isSecondNeeded = differenceOf(stop, first.probe, '') !== undefined && first.probe.obstacle === undefined;
+    const { probe, said } = isSecondNeeded ? await pauses.probe(announced, true) : first;
+    if (stop.hasRoute && probe.route !== undefined && probe.endpoint !== stop.endpoint) return;
+
+    const difference = differenceOf(stop, probe, said);
+    if (difference !== undefined) {
+      // Earlier cases may have damaged the memory of Node.js, so a new process gets the last word.
+      if (!announced.forks && this.#hasRunCases) this.#round.doubts.set(stop.key, probe.obstacle ?? difference);
+      else if (probe.obstacle !== undefined) this.#giveUp(stop.key, probe.obstacle);
+      else this.#suspects.set(stop.key, difference);
+      return;
+    }
+    const lacksWrites = !stop.isRead && stop.statements.summary !== '' && probe.writes.length + probe.commits === 0;
+    if (lacksWrites && probe.obstacle === undefined && !this.#round.takesWithoutWrites(stop)) return;
+
+    // Without a route, a random part of the address may give each run another name.
+    const named = { ...probe, endpoint: stop.endpoint };
+    this.reached.add(stop.key);
+    pauses.keep(named);
+    for await (const subject of this.#round.onProbe(named, pauses, this.#worker)) {
+      this.#hasRunCases = true;
+      yield subject;
+    }
+  }
+}

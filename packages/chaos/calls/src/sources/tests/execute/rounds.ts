@@ -1,0 +1,190 @@
+import { availableParallelism } from 'node:os';
+import type { Subject } from '../../../cases/subject.ts';
+import { runSource } from '../../../engine/engine.ts';
+import type { Schedule } from '../../../engine/schedule.ts';
+import type { Source } from '../../../engine/source.ts';
+import { budgets } from '../../../kinds/attempts/budget.ts';
+import type { Suite } from '../../../kinds/kind.ts';
+import type { Obstacle } from '../../../plan/model/untested.ts';
+import type { Offer } from '../../../plan/planner.ts';
+import type { Observation } from '../observation.ts';
+import type { ObservedTests } from '../observe/tests.ts';
+import type { Given } from '../worker/command.ts';
+import type { Confinement } from '../worker/confinement.ts';
+import type { Worker } from '../worker/worker.ts';
+import { Attempts, type Way } from './attempts.ts';
+import { deal, type Visit } from './pause-plan.ts';
+import type { Pool } from './pool.ts';
+import { type Round, Visitor } from './round-worker.ts';
+import { SharedFiles } from './shared-files.ts';
+
+/** A further worker has to start the command, which fewer replays than these do not repay. */
+const PROBES_OF_WORKER = 8;
+
+const IN_TESTS = 'the application runs inside its tests';
+
+export const offerOfTests = (forks: boolean): Offer => ({
+  budget: budgets.brief,
+  abilities: {
+    concurrency: true,
+    kills: forks || 'Node.js cannot fork a test',
+    connections: IN_TESTS,
+    background: IN_TESTS,
+    deployments: IN_TESTS,
+  },
+});
+
+/** The work that rounds get done. */
+export interface Work extends Pick<Round, 'isSkipped' | 'isLate' | 'onProbe' | 'onObstacle'> {
+  readonly schedule: Schedule;
+  readonly suites: readonly Suite[];
+  /** The visits that are still due. */
+  visits(): readonly Visit[];
+  /** Lets the next visit to this test leave out the stops that this one has reached. False: it cannot. */
+  shorten(visit: Visit): boolean;
+  /** Whether a request is worth a run of the whole command. */
+  isIndispensable(observation: Observation): boolean;
+}
+
+/** Runs the chosen tests on the workers, again and again, until each visit has been made or given up. */
+export class Rounds {
+  readonly #pool: Pool;
+  readonly #observed: ObservedTests;
+  readonly #given: Given;
+  readonly #attempts: Attempts;
+  readonly #tell: (line: string) => void;
+  readonly #doubts = new Map<string, Obstacle>();
+  readonly #confinement: Confinement;
+  /** Where pauses break the later tests of a process, a command with fewer tests wastes less. */
+  #mostVisits = Number.POSITIVE_INFINITY;
+
+  constructor(
+    pool: Pool,
+    observed: ObservedTests,
+    given: Given,
+    confinement: Confinement,
+    tell: (line: string) => void,
+  ) {
+    this.#pool = pool;
+    this.#observed = observed;
+    this.#given = given;
+    this.#attempts = new Attempts(observed.tests);
+    this.#tell = tell;
+    this.#confinement = confinement;
+  }
+
+  /** @param hasCases otherwise the visits only make replays */
+  async run(work: Work, hasCases: boolean): Promise<void> {
+    for (let due = work.visits(); due.length > 0 && !work.isLate(); due = work.visits()) {
+      const way = this.#attempts.firstWayOf(due.map(({ carrier }) => carrier));
+      const visits = due.filter(({ carrier }) => this.#attempts.wayOf(carrier) === way).slice(0, this.#mostVisits);
+      const stops = visits.flatMap((visit) => visit.stops).length;
+      // Replays never wait, so they gain nothing from more workers than cores.
+      const useful = hasCases ? visits.length : Math.min(availableParallelism(), Math.ceil(stops / PROBES_OF_WORKER));
+      const workers = await this.#pool.take(way.isParallel ? useful : 1);
+      const shares = deal(visits, workers.length, hasCases);
+      work.schedule.progress.workers = shares.length;
+
+      const round = this.#roundOf(work);
+      const visitors = shares.map((share, place) => new Visitor(workers[place]!, round, share));
+      await allOrFirstError(workers.slice(0, shares.length), (worker, place) =>
+        this.#runOn(worker, visitors[place]!, shares[place]!, way, work),
+      );
+      if (!round.isLate() && !workers.some(({ isRetired }) => isRetired)) this.#review(shares, visitors, way, work);
+    }
+  }
+
+  /** From now on only one worker runs at a time. */
+  useOneWorker(why: string): void {
+    if (this.#pool.size > 1) this.#tell(`The cases run in one worker, since ${why}.`);
+    this.#pool.size = 1;
+  }
+
+  #roundOf(work: Work): Round {
+    return {
+      taken: new Set(),
+      names: [...this.#observed.tests.keys()],
+      isSkipped: work.isSkipped,
+      files: new SharedFiles((path) => this.useOneWorker(`two workers would change ${path}`)),
+      confinement: this.#confinement,
+      doubts: this.#doubts,
+      isLate: work.isLate,
+      onProbe: work.onProbe,
+      onObstacle: work.onObstacle,
+      takesWithoutWrites: ({ carrier }) => !this.#attempts.mayGetPredecessors(carrier),
+    };
+  }
+
+  async #runOn(worker: Worker, visitor: Visitor, share: readonly Visit[], way: Way, { schedule, suites }: Work) {
+    const carriers = share.map(({ carrier }) => carrier);
+    const chosen = this.#attempts.chosenFor(carriers, way.company);
+    // The last way repeats all conditions of the observed run.
+    const copy = chosen && this.#observed.copy;
+    const { coverage, deadline, ledger } = schedule;
+    worker.instruments.outside.expect(this.#observed.outreach.dialled);
+    const source: Source = {
+      budget: budgets.brief,
+      get abilities() {
+        return offerOfTests(worker.server.forks).abilities;
+      },
+      entriesLastFor: 'turn',
+      coverage,
+      deadline,
+      ledger,
+      subjects: (): AsyncIterable<Subject> => visitor.subjects({ ...this.#given, chosen }, copy),
+    };
+    await this.#pool.whileBusy(worker, () => runSource(worker.instruments, source, suites));
+  }
+
+  /** Decides how each test that has missed a stop runs next. */
+  #review(shares: readonly (readonly Visit[])[], visitors: readonly Visitor[], way: Way, work: Work): void {
+    const isReached = ({ key }: Observation): boolean => visitors.some(({ reached }) => reached.has(key));
+    const advanced = new Map<Visit['carrier'], boolean>();
+    let made = 0;
+    let hasDisturbed = false;
+    for (const visit of new Set(shares.flat())) {
+      const offered = visitors.filter((_, place) => shares[place]!.includes(visit));
+      const candidates = offered.some(({ own }) => own.has(visit))
+        ? offered.filter(({ own }) => own.has(visit))
+        : offered;
+      const missed = visit.stops.filter((stop) => !isReached(stop));
+      if (missed.length === 0) {
+        made += 1;
+        if (!way.isParallel && way.company !== 'all' && this.#confinement.sandbox === undefined)
+          this.useOneWorker('some tests pass alone, and fail beside another worker');
+        continue;
+      }
+      const visitor = candidates.find((one) => !one.hasPausedBefore(visit.stops[0]!));
+      // A new process takes the place of one that pauses may have damaged.
+      if (visitor === undefined) {
+        hasDisturbed = true;
+        continue;
+      }
+      // The visit's own first pause may be to blame, so the next one does without it.
+      if (visitor.hasPausedBefore(missed[0]!) && work.shorten(visit)) continue;
+      if (!advanced.has(visit.carrier)) {
+        const mayRunAll = missed.some(work.isIndispensable);
+        advanced.set(visit.carrier, this.#attempts.advance(visit.carrier, shares.length === 1, mayRunAll));
+      }
+      if (!advanced.get(visit.carrier))
+        for (const stop of missed) work.onObstacle(stop, this.#doubts.get(stop.key) ?? visitor.whyMissed);
+    }
+    this.#mostVisits = hasDisturbed ? Math.max(shares.length, 2 * made) : 2 * this.#mostVisits;
+  }
+}
+
+/** The error of one worker ends the others at once. That of a retired worker is only the echo of its end. */
+async function allOrFirstError(workers: readonly Worker[], work: (worker: Worker, place: number) => Promise<void>) {
+  const errors: unknown[] = [];
+  async function guarded(worker: Worker, place: number): Promise<void> {
+    try {
+      await work(worker, place);
+    } catch (thrown) {
+      if (worker.isRetired) return;
+      errors.push(thrown);
+      for (const other of workers) other.retire(new Error('another worker has failed'));
+    }
+  }
+  await Promise.all(workers.map(guarded));
+  if (errors.length > 0) throw errors[0];
+}

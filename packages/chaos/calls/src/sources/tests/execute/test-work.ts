@@ -1,0 +1,190 @@
+import { groupsOf } from '@qflow/core';
+import type { Subject } from '../../../cases/subject.ts';
+import { Schedule } from '../../../engine/schedule.ts';
+import type { Instruments } from '../../../instruments/harness/instruments.ts';
+import type { ForeignKey } from '../../../instruments/state/stores.ts';
+import type { Suite } from '../../../kinds/kind.ts';
+import type { Filter } from '../../../plan/filter.ts';
+import { forecastOfJob } from '../../../plan/forecast.ts';
+import type { Job } from '../../../plan/jobs.ts';
+import type { Exchange } from '../../../plan/model/exchange.ts';
+import type { Obstacle } from '../../../plan/model/untested.ts';
+import { type Plan, planOf } from '../../../plan/plan.ts';
+import { Planner } from '../../../plan/planner.ts';
+import type { Selection } from '../../../plan/selection.ts';
+import type { Observation, Probe } from '../observation.ts';
+import type { ObservedInTests, TestRequests } from '../plan/test-requests.ts';
+import type { Pauses } from '../worker/pauses.ts';
+import { explainInTests } from '../worker/wording.ts';
+import type { Worker } from '../worker/worker.ts';
+import { type Visit, visitOf } from './pause-plan.ts';
+import { offerOfTests, type Work } from './rounds.ts';
+
+/** A request may take another path in each run. After so many pauses without a job, it gets no more. */
+const MOST_VAIN_PAUSES = 3;
+
+/** The replays and the jobs that the requests of the tests need. Each new replay renews the plan. */
+export class TestWork implements Work {
+  readonly schedule: Schedule;
+  readonly suites: readonly Suite[];
+  /** Until then, pauses only make replays. */
+  hasCases = false;
+  readonly #instruments: Instruments;
+  readonly #requests: TestRequests;
+  readonly #filter: Filter;
+  readonly #replays = { probes: new Map<string, Probe>(), obstacles: new Map<string, Obstacle>() };
+  /** The requests with a probe that a later visit could not use, each with the reason. */
+  readonly #lost = new Map<string, Obstacle | undefined>();
+  /** The stops whose pause has kept their test from a later one. */
+  readonly #disturbing = new Set<string>();
+  readonly #vainPauses = new Map<string, number>();
+  readonly #foreignKeys = new Map<string, ForeignKey>();
+  #planned: { readonly observed: ObservedInTests; readonly plan: Plan } | undefined;
+
+  constructor(instruments: Instruments, requests: TestRequests, filter: Filter, selection: Selection) {
+    this.#instruments = instruments;
+    this.#requests = requests;
+    this.#filter = filter;
+    this.suites = selection.suites;
+    this.schedule = new Schedule(instruments, {
+      selection,
+      explain: explainInTests,
+      known: () => this.planned.observed.known,
+      msOf: (job) => this.forecastOf(job).ms,
+      isLost: ({ key }) => this.#lost.has(key!),
+    });
+  }
+
+  get planned() {
+    if (this.#planned === undefined) {
+      const observed = this.#requests.observedWith(this.#replays, [...this.#foreignKeys.values()]);
+      this.#planned = { observed, plan: planOf(observed, this.#filter) };
+    }
+    return this.#planned;
+  }
+
+  forecastOf(job: Job) {
+    const forks = !this.#requests.at(job.sample.key!)!.mayWriteLate;
+    const planner = new Planner(offerOfTests(forks));
+    return forecastOfJob(
+      planner,
+      job.sample.invocation.isGuessed ? ['races'] : this.suites,
+      this.#instruments.application,
+      job,
+      this.planned.observed.paths,
+    );
+  }
+
+  /** The reason why the requests of a path have had no visit with cases. */
+  whyLost(writes: readonly Exchange[]): Obstacle | undefined {
+    return writes.map(({ key }) => this.#lost.get(key!)).find(Boolean);
+  }
+
+  readonly isSkipped = (endpoint: string): boolean => this.#requests.isSkipped(endpoint);
+
+  readonly isLate = (): boolean => this.schedule.deadline.isOver;
+
+  readonly isIndispensable = (observation: Observation): boolean =>
+    !observation.isGuessed &&
+    (this.#requests.isIndispensable(observation, this.#replays) ||
+      (this.hasCases &&
+        this.#dueJobs().some(({ sample, hasOwnCases }) => hasOwnCases && sample.key === observation.key)));
+
+  visits(): readonly Visit[] {
+    const { coverage, ledger } = this.schedule;
+    if (this.#filter.only !== undefined && ledger.hasRunCase) return [];
+    const untested = this.hasCases
+      ? this.planned.plan.paths.filter(({ title }) => coverage.outcomeOf(title) === 'untested')
+      : [];
+    const ofProbes = groupsOf(this.#requests.toProbe(this.#replays, untested), ({ carrier = '' }) => carrier);
+    const ofJobs = this.hasCases ? this.#dueJobs().map((job) => this.#stopsOf(job)) : [];
+    return [...ofProbes, ...ofJobs].map(visitOf);
+  }
+
+  shorten({ stops }: Visit): boolean {
+    const earlier = stops.slice(0, -1).filter(({ key }) => this.#replays.probes.has(key) && !this.#disturbing.has(key));
+    for (const { key } of earlier) this.#disturbing.add(key);
+    return earlier.length > 0;
+  }
+
+  readonly onObstacle = ({ key }: Observation, obstacle: Obstacle): void => {
+    if (this.#replays.probes.has(key)) return void this.#lost.set(key, obstacle);
+    this.#replays.obstacles.set(key, obstacle);
+    this.#planned = undefined;
+  };
+
+  readonly onProbe = (probe: Probe, pauses: Pauses, worker: Worker): AsyncIterable<Subject> =>
+    this.#visit(probe, pauses, worker);
+
+  async *#visit(probe: Probe, pauses: Pauses, { instruments: { stores, run } }: Worker): AsyncIterable<Subject> {
+    const { probes } = this.#replays;
+    if (probe.effect !== undefined)
+      for (const key of stores.foreignKeys) this.#foreignKeys.set(JSON.stringify(key), key);
+    if (!probes.has(probe.key) || probes.get(probe.key)!.effect !== probe.effect) {
+      probes.set(probe.key, probe);
+      this.#planned = undefined;
+    }
+    if (!this.hasCases) return run.onCase(`planning: ${probes.size} requests replayed`, 0, 0);
+
+    let hasRun = false;
+    const next = () => this.#dueJobs().flatMap((job) => this.#runnableIn(job, probe, pauses) ?? [])[0];
+    for (let job = next(); job !== undefined && !this.isLate(); job = next()) {
+      hasRun = true;
+      yield* this.#run(job, pauses);
+    }
+    const count = hasRun ? 0 : (this.#vainPauses.get(probe.key) ?? 0) + 1;
+    this.#vainPauses.set(probe.key, count);
+    if (count >= MOST_VAIN_PAUSES && this.#dueJobs().some(({ at }) => at.key === probe.key))
+      this.#lost.set(probe.key, undefined);
+  }
+
+  #run(job: Job, pauses: Pauses): AsyncIterable<Subject> {
+    const { schedule } = this;
+    const { observed } = this.planned;
+    return schedule.run(job, (pass) =>
+      pauses.subjectOf(job, {
+        observed,
+        hasRaces: this.suites.includes('races') && pass !== 'faults',
+        logins: () => this.#requests.loginsBeside(this.#requests.at(job.sample.key!)!),
+        isSkipped: this.isSkipped,
+        isHabit: ({ effect }) => effect !== undefined && observed.isCommonToReads(effect),
+        onBorrowed: ({ key }, hasMet) => schedule.borrowings.set(key, hasMet),
+      }),
+    );
+  }
+
+  #dueJobs(): readonly Job[] {
+    const { plan } = this.planned;
+    this.schedule.list(plan.rows.filter(({ path }) => path !== undefined));
+    const isReachable = ({ key }: Exchange): boolean => !this.#lost.has(key!) && !this.#disturbing.has(key!);
+    const pairings = plan.pairings.filter(({ alternatives }) => alternatives.some(({ first }) => isReachable(first)));
+    this.schedule.progress.unplanned = this.#requests.countUnplanned(this.#replays);
+    const jobs = this.schedule.due({ ...plan, pairings });
+    return jobs.filter(({ path }) => !this.#requests.awaitsKnownTest(path, this.#replays));
+  }
+
+  /** The part of a job that can run in the present pause. */
+  #runnableIn(job: Job, probe: Probe, pauses: Pauses): Job | undefined {
+    if (job.at.key !== probe.key || !pauses.has(job.sample)) return undefined;
+    const pairings = job.pairings.filter(({ alternatives }) => alternatives.some(({ first }) => pauses.has(first)));
+    return job.hasOwnCases || pairings.length + job.borrowings.length > 0 ? { ...job, pairings } : undefined;
+  }
+
+  /** Its pairs start from the checkpoints before their first requests. An earlier webhook is delivered again after it. */
+  #stopsOf({ sample, at, pairings, hasOwnCases }: Job): readonly Observation[] {
+    const observationOf = ({ key }: Exchange): Observation => this.#requests.at(key!)!;
+    const last = observationOf(at);
+    const earlier = [...this.#replays.probes.values()]
+      .map(observationOf)
+      .filter(({ test, order }) => test === last.test && order < last.order);
+    const others = [
+      ...pairings.flatMap(({ alternatives }) => alternatives.map(({ first }) => observationOf(first))),
+      ...earlier.filter(({ isEvent }) => isEvent && hasOwnCases),
+    ];
+    return [
+      last,
+      observationOf(sample),
+      ...others.filter(({ key }) => !this.#lost.has(key) && !this.#disturbing.has(key)),
+    ];
+  }
+}

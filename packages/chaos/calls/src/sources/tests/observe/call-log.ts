@@ -1,0 +1,52 @@
+import type { CallTap, RunClock } from '@qflow/core';
+import type { Statement } from '../../../instruments/trace/statement.ts';
+import { StatementTable } from './statements.ts';
+import { Uncommitted } from './uncommitted.ts';
+
+const READ_EVERY_MS = 100;
+
+/** Sorts the calls of a run by the times at which they have begun. No test waits for that, since the proxies keep the calls. */
+export class CallLog {
+  readonly table = new StatementTable();
+  /** Its periods are the lists of `collectIn`. */
+  readonly uncommitted = new Uncommitted<Statement[] | undefined>();
+  hasMissedTable = false;
+  /** The proxies have dropped calls, since too many came between two readings. */
+  hasGaps = false;
+  readonly #tap: CallTap;
+  readonly #clock: RunClock;
+  readonly #periods: { readonly fromNs: number; readonly calls: Statement[] | undefined }[] = [];
+
+  constructor(tap: CallTap, clock: RunClock) {
+    this.#tap = tap;
+    this.#clock = clock;
+  }
+
+  /** The distinct calls that begin from now on go into this list, or into none. */
+  collectIn(calls: Statement[] | undefined): void {
+    this.#periods.push({ fromNs: this.#clock.nowNs(), calls });
+  }
+
+  /** Reads the proxies until the work has ended. */
+  async during(work: Promise<unknown>): Promise<void> {
+    let isOver = false;
+    const ended = Promise.allSettled([work]).then(() => (isOver = true));
+    while (!isOver) {
+      await Promise.race([ended, this.#clock.sleep(READ_EVERY_MS)]);
+      await this.#read();
+    }
+    await work;
+  }
+
+  async #read(): Promise<void> {
+    const { ended, hasGaps } = await this.#tap.read();
+    this.hasGaps ||= hasGaps;
+    for (const call of ended) {
+      this.hasMissedTable ||= call.error === 'missing-table';
+      const { calls } = this.#periods.findLast(({ fromNs }) => fromNs <= call.startNs) ?? {};
+      this.uncommitted.note(call, calls);
+      const statement = calls && this.table.of(call);
+      if (statement && !calls.includes(statement)) calls.push(statement);
+    }
+  }
+}

@@ -1,0 +1,43 @@
+import type { TracedCall } from '@qflow/core';
+import { digestOf } from '../../../cases/case-id.ts';
+import { isStatement, type Statement, statementOf, verbOf } from '../../../instruments/trace/statement.ts';
+import type { Statements } from '../observation.ts';
+
+const sortedSet = (texts: readonly string[]): readonly string[] => [...new Set(texts)].sort();
+
+/** Keeps each distinct statement, and each distinct set of them, once, since a suite makes millions. */
+export class StatementTable {
+  readonly #statements = new Map<string, Statement>();
+  readonly #sets = new Map<string, Statements>();
+
+  /** Undefined for a call that neither reads nor changes data. */
+  of(call: TracedCall): Statement | undefined {
+    if (!isStatement(call)) return undefined;
+    const key = `${verbOf(call)} ${call.shape}`;
+    if (!this.#statements.has(key)) this.#statements.set(key, statementOf(call));
+    return this.#statements.get(key);
+  }
+
+  setOf(all: readonly Statement[]): Statements {
+    const digest = (some: readonly Statement[]): string =>
+      digestOf(sortedSet(some.map(({ verb, shape }) => `${verb} ${shape}`)).join('\n'));
+    const key = digest(all);
+    if (this.#sets.has(key)) return this.#sets.get(key)!;
+    const tablesOf = (...verbs: readonly Statement['verb'][]) =>
+      sortedSet(all.flatMap(({ verb, writes }) => (verbs.includes(verb) ? writes : [])));
+    const summary = (['adds', 'removes', 'changes'] as const)
+      .flatMap((verb) => (tablesOf(verb).length === 0 ? [] : `${verb} ${tablesOf(verb).join(', ')}`))
+      .join('; ');
+    this.#sets.set(key, {
+      all: [...new Set(all)],
+      digest: key,
+      digestOfWrites: digest(all.filter(({ verb }) => verb !== undefined)),
+      summary,
+      touches: sortedSet(all.flatMap(({ touches }) => touches)),
+      adds: tablesOf('adds'),
+      changes: tablesOf('changes', 'removes'),
+      removes: tablesOf('removes'),
+    });
+    return this.#sets.get(key)!;
+  }
+}

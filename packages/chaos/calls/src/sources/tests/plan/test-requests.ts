@@ -1,0 +1,276 @@
+import { groupsOf, type KnownCoverage, KnownTraffic } from '@qflow/core';
+import { digestOf } from '../../../cases/case-id.ts';
+import { matchesEndpoint } from '../../../instruments/http/routes.ts';
+import type { ForeignKey } from '../../../instruments/state/stores.ts';
+import { obstacleIn, Traffic } from '../../../plan/endpoints.ts';
+import type { Filter } from '../../../plan/filter.ts';
+import { type Exchange, isSuccess } from '../../../plan/model/exchange.ts';
+import type { Obstacle } from '../../../plan/model/untested.ts';
+import type { LoginOfTest } from '../../../plan/model/values.ts';
+import { Usage } from '../../../plan/noise.ts';
+import { type Observed, type Planned, plannedPath, type Untestable } from '../../../plan/observed.ts';
+import { nameOfPath, type Path, Paths, pathWith, type Samples } from '../../../plan/paths.ts';
+import { hasSucceeded, type Observation, type Probe, type Replays } from '../observation.ts';
+import {
+  byName,
+  type Group,
+  groupsIn,
+  knownIn,
+  mayBeLent,
+  probesIn,
+  probesOfLimits,
+  probesOfPairs,
+} from './replays.ts';
+
+/** An effect that so many GET endpoints have is a habit of every request, such as a row that is made on first use. */
+const HABIT = 2;
+/** A login of the observed run works only where it needs no stored session, so few are tried. */
+const MOST_LOGINS = 3;
+
+export interface TestChoice {
+  readonly filter: Filter;
+  readonly skip: readonly string[];
+  readonly hasRaces: boolean;
+  readonly baseline: KnownCoverage | undefined;
+  /** The run does not see, or does not test, every endpoint. */
+  readonly isPartial: boolean;
+  /** All endpoints that the tests have reached, also in those that failed. */
+  readonly names: readonly string[];
+}
+
+export interface ObservedInTests extends Observed {
+  /** The effects of the reads that are no endpoints, since other reads have the same. */
+  readonly habits: readonly string[];
+  /** Whether several GET endpoints have this effect. */
+  isCommonToReads(effect: string): boolean;
+}
+
+/** The requests of a project's tests, and the replays that are worth making of them. */
+export class TestRequests {
+  readonly known: KnownTraffic | undefined;
+  readonly #observations: readonly Observation[];
+  readonly #byKey: ReadonlyMap<string, Observation>;
+  readonly #choice: TestChoice;
+  readonly #groups: readonly Group[];
+  readonly #probes: ReadonlySet<Observation>;
+  readonly #limits: readonly Observation[];
+  readonly #usage: Usage;
+
+  constructor(observations: readonly Observation[], choice: TestChoice) {
+    const { baseline, names, isPartial, filter, hasRaces } = choice;
+    this.known = baseline && new KnownTraffic(baseline, names, isPartial);
+    this.#observations = observations;
+    this.#byKey = new Map(observations.map((one) => [one.key, one]));
+    this.#choice = choice;
+    const users = observations.filter(hasSucceeded);
+    this.#usage = new Usage(
+      groupsOf(users, ({ endpoint, statements }) => `${endpoint} ${statements.digest}`).map(([first]) => ({
+        ...first!,
+        statements: first!.statements.all,
+      })),
+    );
+
+    const sendable = observations.filter(({ endpoint }) => !this.isSkipped(endpoint));
+    const wants = (endpoint: string): boolean => filter.wants(endpoint);
+    this.#groups = groupsIn(sendable);
+    const wanted = this.#groups.filter(([first]) => wants(first!.endpoint));
+    const partners = this.#groups.filter(
+      ([first]) => hasRaces && !wants(first!.endpoint) && wanted.some(([other]) => mayBeLent(first!, other!)),
+    );
+    this.#limits = hasRaces ? probesOfLimits(sendable).filter(({ endpoint }) => wants(endpoint)) : [];
+    this.#probes = new Set([
+      ...this.#limits,
+      ...wanted.flatMap((group) => [...probesIn(group, false), ...knownIn(group, this.known)]),
+      ...partners.flatMap((group) => [group[0]!, ...knownIn(group, this.known)]),
+      ...(hasRaces ? probesOfPairs(sendable, wants) : []),
+    ]);
+  }
+
+  isSkipped(endpoint: string): boolean {
+    return matchesEndpoint(this.#choice.skip, endpoint);
+  }
+
+  at(key: string): Observation | undefined {
+    return this.#byKey.get(key);
+  }
+
+  /** The logins of other requests: first those of its test, then those of its endpoint, and then those that most tests share. */
+  loginsBeside({ test, endpoint, login: own }: Observation): readonly LoginOfTest[] {
+    const others = this.#observations.filter(
+      ({ login = {} }) => Object.keys(login).length > 0 && JSON.stringify(login) !== JSON.stringify(own),
+    );
+    const nearnessOf = (same: readonly Observation[]): number =>
+      2 * Number(same.some((one) => one.test === test)) + Number(same.some((one) => one.endpoint === endpoint));
+    return groupsOf(others.sort(byName), ({ login }) => JSON.stringify(login))
+      .map((same) => ({
+        first: same[0]!,
+        nearness: nearnessOf(same),
+        tests: new Set(same.map((one) => one.test)).size,
+      }))
+      .sort((one, other) => other.nearness - one.nearness || other.tests - one.tests)
+      .slice(0, MOST_LOGINS)
+      .map(({ first }) => ({ login: first.login!, test: first.test }));
+  }
+
+  /** The requests that still lack a replay. @param untested the paths whose cases have given no verdict */
+  toProbe({ probes, obstacles }: Replays, untested: readonly Path[]): readonly Observation[] {
+    const inTrouble = new Set(untested.flatMap(({ writes }) => writes.map(({ key }) => key)));
+    const needsMore = (group: Group): boolean =>
+      group.some(({ key }) => inTrouble.has(key)) ||
+      (group.some(({ key }) => obstacles.has(key)) && !group.some(({ key }) => probes.has(key)));
+    const more = this.#groups.filter(needsMore).flatMap((group) => probesIn(group, true));
+    return [...new Set([...this.#probes, ...more])].filter(({ key }) => !probes.has(key) && !obstacles.has(key));
+  }
+
+  /** The number of paths that the replays still to come will probably add. */
+  countUnplanned({ probes, obstacles }: Replays): number {
+    const isOpen = ({ key }: Observation): boolean => !probes.has(key) && !obstacles.has(key);
+    return this.#groups.filter((group) => {
+      const { endpoint, statements } = group[0]!;
+      const isDue = this.#choice.filter.causeFor(endpoint, endpoint, false) === 'cut-short';
+      return isDue && statements.summary !== '' && group.every(isOpen);
+    }).length;
+  }
+
+  /** Whether the baseline file has another test for this path, whose replay is still to come. */
+  awaitsKnownTest({ endpoint: { name }, id, request }: Path, { probes, obstacles }: Replays): boolean {
+    const wanted = this.known?.testedPath(name, id)?.request ?? request;
+    const isDue = ({ endpoint, key }: Observation): boolean =>
+      endpoint === name && !probes.has(key) && !obstacles.has(key);
+    return wanted !== request && [...this.#probes].some((one) => isDue(one) && digestOf(one.test) === wanted);
+  }
+
+  /** Whether no other request of its kind has a replay. */
+  isIndispensable(observation: Observation, { probes }: Replays): boolean {
+    return this.#groups.some((group) => group.includes(observation) && !group.some(({ key }) => probes.has(key)));
+  }
+
+  /** The requests and their effects, as far as they have been replayed. */
+  observedWith(replays: Replays, foreignKeys: readonly ForeignKey[]): ObservedInTests {
+    const { skip } = this.#choice;
+    const tape = [...replays.probes.values()]
+      .map((probe) => ({ ...probe, place: this.at(probe.key)!.order }))
+      .sort((one, other) => byName(this.at(one.key)!, this.at(other.key)!));
+    const writingReads = tape.filter(({ isRead, effect }) => isRead && effect !== undefined);
+    const stamping = new Set<Exchange>(writingReads.filter((one) => this.#usage.onlyStamps(one)));
+    const habitual = this.#habitualIn(writingReads.filter((one) => !stamping.has(one)));
+    const writes = (one: Exchange): boolean =>
+      (one as Probe).effect !== undefined && !stamping.has(one) && !habitual.has(one);
+    const samples = this.#samples();
+    const traffic = new Traffic(
+      tape.filter(({ gap }) => gap === undefined),
+      writes,
+      samples.isNeeded,
+    );
+    const effects = {
+      of: (one: Exchange) => (one as Probe).effect!,
+    };
+    const paths = new Paths(traffic, effects, samples, skip);
+    const requests = new Map(
+      groupsOf(this.#observations, ({ endpoint }) => endpoint).map((all) => [all[0]!.endpoint, all]),
+    );
+    const inTests = groupsOf(tape, ({ test }) => test).map((all) => all.sort((one, other) => one.place - other.place));
+    return {
+      traffic,
+      paths,
+      sequences: inTests.map((all) => new Traffic(all, writes)),
+      limits: this.#limits.flatMap(({ key }) => tape.find((one) => one.key === key) ?? []),
+      untestable: [...requests.values()].flatMap((all) => this.#untestableIn(all, replays, traffic, paths)),
+      queries: traffic.queries,
+      foreignKeys,
+      usage: this.#usage,
+      known: this.known,
+      habits: [...new Set([...habitual].map((one) => (one as Probe).effect!))],
+      isCommonToReads: (effect) =>
+        new Set(writingReads.flatMap((one) => (one.effect === effect ? one.endpoint : []))).size >= HABIT,
+      plannedOf: (path) => this.#plannedOf(path, requests.get(path.endpoint.name)!, replays),
+    };
+  }
+
+  /** The first endpoints with such an effect are tested, and the others count as reads. */
+  #habitualIn(writingReads: readonly Probe[]): ReadonlySet<Exchange> {
+    const ofEffects = groupsOf(writingReads, ({ effect }) => effect!);
+    return new Set(ofEffects.flatMap((same) => groupsOf(same, ({ endpoint }) => endpoint).slice(HABIT)).flat());
+  }
+
+  #samples(): Samples {
+    const { only } = this.#choice.filter;
+    return {
+      isNeeded: () => only !== undefined,
+      choose: (writes, id) => {
+        const { endpoint } = writes[0]!;
+        // Two requests of one path may differ in what a race shows. So the test of the baseline file wins.
+        const wanted = this.known?.testedPath(endpoint, id)?.request;
+        const sample = writes.find(({ test }) => digestOf(test!) === wanted) ?? writes[0]!;
+        const name = nameOfPath(endpoint, id);
+        return { sample, request: digestOf(sample.test!), name, title: name };
+      },
+    };
+  }
+
+  #plannedOf(path: Path, ofEndpoint: readonly Observation[], { probes }: Replays): Planned {
+    const keys = path.writes.map(({ key }) => key);
+    // A request without a replay counts for the path of the first one with the same statements.
+    const count = groupsOf(ofEndpoint.filter(hasSucceeded), ({ statements }) => statements.digestOfWrites).flatMap(
+      (same) => {
+        const first = same.toSorted(byName).find(({ key }) => probes.has(key));
+        return same.filter(({ key }) => keys.includes(probes.has(key) ? key : first?.key));
+      },
+    ).length;
+    const { isGuessed = false } = path.sample.invocation;
+    return {
+      isGuessed,
+      endpoint: { name: path.endpoint.name, requests: ofEndpoint.length },
+      path: plannedPath(path, count),
+    };
+  }
+
+  /** @param all the requests to one endpoint */
+  #untestableIn(all: readonly Observation[], replays: Replays, traffic: Traffic, paths: Paths): readonly Untestable[] {
+    const { endpoint: name } = all[0]!;
+    const isSkipped = this.isSkipped(name);
+    const obstacleOf = ({ key, obstacle }: Observation): Obstacle | undefined =>
+      obstacle ?? replays.obstacles.get(key) ?? replays.probes.get(key)?.obstacle;
+    // A test of a wrong address or method, or a refusal before the router, shows no endpoint.
+    const counted = all.filter(
+      (one) =>
+        !one.isRead &&
+        one.outcome?.status !== 405 &&
+        (one.hasRoute || one.kind !== 'request' || hasSucceeded(one) || isSkipped),
+    );
+    const planned = {
+      endpoint: { name, requests: all.length },
+      isGuessed: all.every(({ isGuessed }) => isGuessed),
+    };
+
+    if (paths.all.some((path) => path.endpoint.name === name)) {
+      const isWithout = (group: Group): boolean =>
+        !group.some(({ key }) => replays.probes.get(key)?.effect !== undefined);
+      return this.#groups
+        .filter((group) => counted.includes(group[0]!) && group[0]!.statements.summary !== '' && isWithout(group))
+        .flatMap((group): Untestable | [] => {
+          const first = group.find(obstacleOf);
+          if (first === undefined) return [];
+          const path = { ...pathWith(first.statements.summary), request: digestOf(first.test), requests: group.length };
+          const title = nameOfPath(name, path.id);
+          if (paths.all.some((one) => one.title === title)) return [];
+          return { isSkipped, title, planned: { ...planned, path }, obstacle: obstacleOf(first) };
+        });
+    }
+
+    const named = counted.map(obstacleOf).find(Boolean);
+    if (counted.length === 0 || (traffic.queries.includes(name) && named === undefined)) return [];
+    const probes = counted.flatMap(({ key }) => replays.probes.get(key) ?? []);
+    const statuses = [...new Set(counted.flatMap(({ outcome }) => outcome?.status ?? []))];
+    const obstacle =
+      named ??
+      (probes.some((one) => one.gap || one.response === 'stream' || isSuccess(one))
+        ? obstacleIn({ name, exchanges: probes, writes: [] })
+        : counted.some(hasSucceeded)
+          ? undefined
+          : { cause: 'never-succeeded', statuses });
+    // Other work may have written while the test waited for that function.
+    if (planned.isGuessed && obstacle?.cause === 'no-change') return [];
+    return [{ isSkipped, title: name, planned, obstacle }];
+  }
+}

@@ -1,0 +1,237 @@
+import { availableParallelism } from 'node:os';
+import { type CaseRun, caseEvents, hasVerdict } from '@qflow/core';
+import type { Application } from '@qflow/systems';
+import { listUnknownWebhooks } from '../../engine/entries/webhooks.ts';
+import type { Instruments } from '../../instruments/harness/instruments.ts';
+import { asAdvice } from '../../instruments/harness/internal-error.ts';
+import { Since } from '../../instruments/harness/since.ts';
+import { MOST_LOANS } from '../../plan/cross-test-pairs.ts';
+import { affectedAmong, Filter } from '../../plan/filter.ts';
+import type { Preview } from '../../plan/forecast.ts';
+import { countLoans } from '../../plan/jobs.ts';
+import { NO_CASE, previewOf } from '../../plan/preview.ts';
+import { isTimed, type Selection } from '../../plan/selection.ts';
+import { FAILED_TESTS_EVENT } from '../checks.ts';
+import { counted, describeObserved } from '../wording.ts';
+import { Pool, workersOfMachine } from './execute/pool.ts';
+import { Rounds } from './execute/rounds.ts';
+import { TestWork } from './execute/test-work.ts';
+import { namesFunction } from './named-functions.ts';
+import { hasSucceeded } from './observation.ts';
+import { type ObservedTests, observeTests, someOf, warningsOfSetUp } from './observe/tests.ts';
+import { TestRequests } from './plan/test-requests.ts';
+import { confine } from './worker/confinement.ts';
+import { describeNoSandbox, explainInTests, missedObstacle, WITHOUT_STORE } from './worker/wording.ts';
+import type { Worker } from './worker/worker.ts';
+
+interface Stages {
+  readonly observed: ObservedTests;
+  readonly work: TestWork;
+  readonly rounds: Rounds;
+  /** The plan grows with each replay, and a path gets its cases with the first request that takes it. */
+  readonly plansOnTheWay: boolean;
+}
+
+/** Tests each path that the project's own tests take. */
+export function testInTests(run: CaseRun, application: Application, selection: Selection): Promise<void> {
+  return Pool.use(run, application, async (pool, first) => {
+    const startedAtMs = Date.now();
+    const isOneCase = typeof run.selection === 'object';
+    const logs = `the results, in ${selection.suites.join('+')}/tests/deployment/logs`;
+    let only = selection.tests ?? [];
+    for (let runs = 1; ; runs++) {
+      // One case may need more than its own test: first its file, and then all.
+      const mayWiden = isOneCase && only.length > 0;
+      const narrowed = { ...selection, tests: only };
+      const stages = await observe(pool, first, narrowed, { startedAtMs, runs, logs }).catch((thrown) =>
+        mayWiden && !run.signal.aborted ? undefined : Promise.reject(thrown),
+      );
+      if (stages !== undefined) {
+        const { whyFailed } = stages.observed;
+        if (whyFailed !== undefined) run.tell?.(`Warning: ${whyFailed}. The cases use the tests that passed.`);
+        await execute(pool, stages);
+        if (!mayWiden || hasReachedCase(stages)) return conclude(first.instruments, stages, narrowed);
+      }
+      const files = [...new Set([...(stages?.observed.tests.values() ?? [])].map(({ file }) => file))];
+      only = runs === 1 ? files : [];
+      run.tell?.('These tests do not lead to the case, so the tool looks for it with more tests.');
+    }
+  }).catch(asAdvice);
+}
+
+/** Where its path replays and lacks the case, a fix has changed the calls. More tests would not bring it back. */
+function hasReachedCase({ observed, work }: Stages): boolean {
+  const { ledger, coverage } = work.schedule;
+  return ledger.hasRunCase || (observed.whyFailed === undefined && coverage.results.some(hasVerdict));
+}
+
+/** Observes the tests and makes the plan, as lines for `--try`. No case runs. @param logs the folder that will keep them */
+export function previewTests(
+  run: CaseRun,
+  application: Application,
+  selection: Selection,
+  logs: string,
+): Promise<Preview> {
+  return Pool.use(run, application, async (pool, first) => {
+    const { observed, work, rounds } = await observe(pool, first, selection, {
+      startedAtMs: Date.now(),
+      runs: 1,
+      logs,
+    });
+    await rounds.run(work, false);
+    const { failed, withoutRequest } = observed.result;
+    const { lines } = previewOf(work.planned.observed, work.planned.plan, {
+      source: 'tests',
+      cores: Math.min(pool.size, availableParallelism()),
+      forecastOf: (job) => work.forecastOf(job),
+      whyUntested: (obstacle) => explainInTests(obstacle).why,
+      remarks: [
+        ...failed.map((test) => `Failed: ${test}`),
+        ...(withoutRequest ? [leftOutFor(withoutRequest)].map(({ what, why }) => `Left out: ${what}: ${why}`) : []),
+      ],
+    });
+    const hasPath = work.planned.observed.paths.all.length > 0 || selection.changes !== undefined;
+    return { lines, problem: observed.whyFailed ?? (hasPath ? undefined : NO_CASE) };
+  }).catch(asAdvice);
+}
+
+/** Runs the tests without a pause, tells the outcome, and chooses the requests to replay. */
+async function observe(
+  pool: Pool,
+  first: Worker,
+  selection: Selection,
+  { startedAtMs, runs, logs }: { readonly startedAtMs: number; readonly runs: number; readonly logs: string },
+): Promise<Stages> {
+  const { instruments } = first;
+  const { run, application } = instruments;
+  const given = { only: selection.tests ?? [], startedAtMs };
+  const since = selection.changes && new Since(instruments, selection.changes);
+  const options = { since, logs, runs, guesses: selection.suites.includes('races') };
+  const beganMs = instruments.recorder.nowMs;
+  const observed = await pool.whileBusy(first, () => observeTests(first, given, options));
+  const { result, outreach, names, observations } = observed;
+  const tests = counted(result.passed + result.failed.length, 'test');
+  const writing = observations.filter(({ isRead, statements }) => !isRead && statements.summary !== '');
+  const endpoints = new Set(writing.map(({ endpoint }) => endpoint));
+  run.tell?.(describeObserved(tests, instruments.recorder.nowMs - beganMs, endpoints.size));
+  for (const warning of warningsOfSetUp(observed)) run.tell?.(warning);
+
+  const confinement = await confine(instruments, outreach);
+  if (confinement.whyNoSandbox !== undefined) run.tell?.(describeNoSandbox(confinement.whyNoSandbox));
+  pool.ofWorker = { sandbox: confinement.sandbox };
+  const rounds = new Rounds(pool, observed, given, confinement, (line) => run.tell?.(line));
+  pool.size = selection.jobs ?? workersOfMachine(observed.peakBytes);
+  const whyOnlyOne = application.hosting.deployments!.whyNotTwo('processes', confinement.sandbox !== undefined);
+  if (whyOnlyOne !== null) rounds.useOneWorker(whyOnlyOne);
+  if (application.requests.outside?.some(({ records }) => records)) rounds.useOneWorker('"outside" has one recording');
+
+  const filter = new Filter(selection, run.selection, since && affectedIn(observed, since));
+  const isPartial = isTimed(selection) || given.only.length > 0 || filter.only !== undefined;
+  const requests = new TestRequests(observations, {
+    filter,
+    names,
+    isPartial,
+    skip: application.hosting.tests!.skip,
+    hasRaces: selection.suites.includes('races'),
+    baseline: run.baseline,
+  });
+  const work = new TestWork(instruments, requests, filter, selection);
+  return { observed, work, rounds, plansOnTheWay: isTimed(selection) };
+}
+
+function affectedIn({ observations, whyFailed }: ObservedTests, since: Since): ReadonlySet<string> {
+  const mayWrite = observations.filter(({ isRead, statements }) => !isRead || statements.summary !== '');
+  const writes = mayWrite.filter((one) => hasSucceeded(one) && one.statements.summary !== '');
+  since.conclude([...new Set(writes.map(({ endpoint }) => endpoint))]);
+  const affected = affectedAmong(
+    mayWrite.map(({ endpoint, reads }) => ({ endpoint, uses: reads })),
+    since.selects,
+  );
+  since.report([...affected], whyFailed === undefined);
+  return affected;
+}
+
+async function execute(pool: Pool, { work, rounds, plansOnTheWay }: Stages): Promise<void> {
+  const stops = work.visits().flatMap((visit) => visit.stops);
+  pool.prepare(new Set(stops.map(({ endpoint }) => endpoint)).size);
+  // Only all replays together tell which request is the best of its path, and which partners it has.
+  if (!plansOnTheWay && stops.length > 1) await rounds.run(work, false);
+  work.hasCases = true;
+  for (const _ of work.schedule.passes()) await rounds.run(work, true);
+}
+
+const leftOutFor = (tests: readonly string[]) => ({
+  what: `the writes of ${counted(tests.length, 'test')} without an entry (${someOf(tests)})`,
+  why: 'only requests, tasks and named or guessed functions get cases; --entry names one',
+});
+
+/** A misspelt name would leave its function untested without a word. */
+function listUnknownEntries({ application, run, log }: Instruments, endpoints: readonly string[]): void {
+  for (const pattern of application.hosting.tests!.entries) {
+    if (endpoints.some((name) => namesFunction(pattern, name))) continue;
+    const what = `the entry "${pattern}"`;
+    const why = 'no code of the tests calls a function of that name itself';
+    log.leaveOut(what, why);
+    run.tell?.(`Warning: ${what} is not tested, since ${why}.`);
+  }
+}
+
+function listLoans({ log }: Instruments, { planned, schedule }: TestWork): void {
+  const { all, apart, untried } = countLoans(planned.plan, schedule.borrowings);
+  const pairs = 'of requests from different tests';
+  if (untried > 0)
+    log.leaveOut(
+      `${untried} of ${counted(all, 'pair')} ${pairs}`,
+      `each path races at most ${MOST_LOANS.raced} entries of other tests, and not every call can be made in another test`,
+    );
+  if (apart > 0)
+    log.leaveOut(
+      `${counted(apart, 'pair')} ${pairs}`,
+      'the two use the same table but no common row, so they were not raced',
+    );
+}
+
+/** A guess comes and goes with the tests, so a baseline file cannot insist on one. */
+const wasGuessed = ({ application }: Instruments, endpoint: string): boolean =>
+  endpoint.startsWith('function ') && !application.hosting.tests!.entries.some((one) => namesFunction(one, endpoint));
+
+/** Records all that the cases have not reached. @throws Error where no request has called a store */
+function conclude(instruments: Instruments, { observed, work }: Stages, selection: Selection): void {
+  const { log, run } = instruments;
+  const { schedule, planned } = work;
+  const { coverage } = schedule;
+  const { result, whyFailed, observations, names } = observed;
+  const { rows } = planned.plan;
+  const hasCalls = observations.some(({ statements }) => statements.touches.length > 0 || statements.summary !== '');
+  const changesNothing = rows.some(
+    ({ obstacle }) => obstacle?.cause === 'no-change' || obstacle?.cause === 'never-succeeded',
+  );
+  if (!hasCalls && whyFailed === undefined && changesNothing && planned.observed.paths.all.length === 0)
+    throw new Error(WITHOUT_STORE);
+
+  schedule.list(rows);
+  schedule.conclude(planned.plan);
+  for (const title of coverage.open) {
+    const { path } = rows.find((row) => row.title === title) ?? {};
+    if (typeof run.selection !== 'object') coverage.end(title, work.whyLost(path?.writes ?? []) ?? missedObstacle());
+  }
+  for (const name of planned.observed.queries) log.leaveOut(name, 'it only queries, so it counts as a read');
+  for (const effect of planned.observed.habits)
+    log.leaveOut(`the writes that several reads make (${effect})`, 'only the first endpoints with them are tested');
+  if (selection.suites.includes('races') && typeof run.selection !== 'object') listLoans(instruments, work);
+  if (result.withoutRequest !== undefined) {
+    const { what, why } = leftOutFor(result.withoutRequest);
+    log.leaveOut(what, why);
+  }
+  if (whyFailed !== undefined) {
+    log.record(FAILED_TESTS_EVENT, { why: whyFailed });
+    log.record(caseEvents.partial, { what: 'the requests of failed tests' });
+  }
+  if (!selection.tests?.length && typeof run.selection !== 'object') {
+    listUnknownWebhooks(instruments, names);
+    listUnknownEntries(instruments, names);
+  }
+  for (const gone of (selection.patterns === undefined && planned.observed.known?.gone(whyFailed === undefined)) || [])
+    if (!work.isSkipped(gone.name) && !wasGuessed(instruments, gone.name)) log.record(caseEvents.endpoint, gone);
+  schedule.ledger.verifySelection(run.selection);
+}

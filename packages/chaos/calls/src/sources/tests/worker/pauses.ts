@@ -1,0 +1,243 @@
+import { HEADERS } from '@qflow/adapters';
+import type { Subject } from '../../../cases/subject.ts';
+import { checkpointOrigin } from '../../../engine/origins/checkpoint.ts';
+import type { Replayable } from '../../../engine/replay/replayable.ts';
+import { Subjects } from '../../../engine/replay/subject.ts';
+import { NotServed } from '../../../instruments/harness/entry.ts';
+import type { Checkpoint } from '../../../instruments/rewind/timeline.ts';
+import { WAITS } from '../../../instruments/trace/waits.ts';
+import { Traffic } from '../../../plan/endpoints.ts';
+import type { Borrowing, Job } from '../../../plan/jobs.ts';
+import { isQuery } from '../../../plan/model/endpoint-names.ts';
+import { type Exchange, isSuccess, type Write } from '../../../plan/model/exchange.ts';
+import type { Rows } from '../../../plan/model/rows.ts';
+import { Untested } from '../../../plan/model/untested.ts';
+import type { Observed } from '../../../plan/observed.ts';
+import { nameOfPath, pathWith } from '../../../plan/paths.ts';
+import { FARTHEST, type Meeting, meetingsIn } from '../../../plan/request-pairs.ts';
+import type { Probe } from '../observation.ts';
+import { isSignIn } from './logins.ts';
+import { meetingsWithBorrowed, meetingsWithCopies, type Pause } from './partners.ts';
+import { canBeSent, type Probed, probeOf } from './replay.ts';
+import type { PausedServer } from './server.ts';
+import type { Checkpoints } from './stores.ts';
+import { type Announced, endpointOf, type Sendable } from './test-run.ts';
+
+export const MOST_READS = 2;
+/** A registration and a login. */
+const MOST_SIGN_INS = 2;
+
+/** The plan's knowledge about the requests of all tests. */
+export interface Surroundings {
+  readonly observed: Observed;
+  readonly hasRaces: boolean;
+  readonly logins: Pause['logins'];
+  isSkipped(endpoint: string): boolean;
+  /** Whether other reads make the changes of this read too. */
+  isHabit(read: Probe): boolean;
+  /** Hears whether a borrowed request has met the subject. */
+  onBorrowed(borrowing: Borrowing, hasMet: boolean): void;
+}
+
+/** The pauses of one command. It keeps the replays of the present test, each with the checkpoint before it. */
+export class Pauses {
+  readonly #server: PausedServer;
+  readonly #checkpoints: Checkpoints;
+  #test: string | undefined;
+  #tape: Probe[] = [];
+  /** Requests that only this pause has sent. */
+  #more: Probe[] = [];
+  #reads: Announced[] = [];
+  #earlier: Announced[] = [];
+  #signIns: Announced[] = [];
+  #before: Checkpoint = 0;
+  /** At that checkpoint. */
+  #rows: Rows | undefined;
+  #hasListened = false;
+
+  constructor(server: PausedServer, checkpoints: Checkpoints) {
+    this.#server = server;
+    this.#checkpoints = checkpoints;
+  }
+
+  /** Takes each request, also without a pause. The cases of a write send the last reads before it too. */
+  note(announced: Announced, isSkipped: Surroundings['isSkipped']): void {
+    if (announced.test !== this.#test) {
+      this.#test = announced.test;
+      this.#tape = [];
+      this.#reads = [];
+      this.#earlier = [];
+      // A set-up may log in for several tests.
+      this.#signIns = this.#signIns.filter(({ isShared }) => isShared);
+    }
+    const endpoint = endpointOf(announced);
+    if (!canBeSent(announced) || isSkipped(endpoint)) return;
+    if (isQuery(announced.invocation)) this.#reads = [...this.#reads, announced].slice(-MOST_READS);
+    if (announced.invocation.kind !== 'request') return;
+    this.#earlier = [...this.#earlier, announced].slice(-FARTHEST);
+    if (isSignIn(announced))
+      this.#signIns = [...this.#signIns.filter((one) => endpointOf(one) !== endpoint), announced].slice(-MOST_SIGN_INS);
+  }
+
+  /**
+   * Does the work of one pause. The test then finds the stores as it has left them.
+   * @param onOpenTransaction takes the place of the work, which could not see the rows of the test
+   */
+  async *during<Item>(work: () => AsyncIterable<Item>, onOpenTransaction: () => void): AsyncIterable<Item> {
+    const server = this.#server;
+    const { instruments } = server;
+    const { timeline, take, saveCounts } = this.#checkpoints;
+    if (!(await this.#isAtRest())) return onOpenTransaction();
+    this.#before = await take(this.#tape.length === 0);
+    this.#more = [];
+    // Each test may make its own tables.
+    await instruments.stores.readForeignKeys();
+    const restoreCounts = await saveCounts();
+    yield* work();
+    // A write that follows its response would reach the test.
+    if (!server.forks && this.#tape.at(-1)?.effect !== undefined)
+      await instruments.recorder.rest(WAITS.silence.withJobsMs);
+    // The exit of the command tells of a process that has ended.
+    await server.reset().catch(() => undefined);
+    await checkpointOrigin(instruments, timeline, this.#before, { restarts: false, hasFiles: false }).restore([]);
+    await restoreCounts();
+  }
+
+  /** Replays the request of the present pause. @param tracesErrors `said` is an exception, also where the application catches it */
+  async probe(announced: Sendable, tracesErrors = false): Promise<Pick<Probed, 'probe' | 'said'>> {
+    const { invocation } = announced;
+    const headers =
+      tracesErrors && this.#server.forks ? { ...invocation.headers, [HEADERS.trace]: '1' } : invocation.headers;
+    const sent = { ...announced, invocation: { ...invocation, headers } };
+    const { probe, said, rows } = await probeOf(
+      this.#server,
+      this.#checkpoints.timeline,
+      sent,
+      this.#before,
+      this.#tape.length,
+    );
+    this.#rows = rows;
+    await this.#server.instruments.processes.newExits();
+    return { probe: { ...probe, invocation }, said };
+  }
+
+  /** Lets later pauses of this test race that replay. */
+  keep(probe: Probe): void {
+    this.#tape.push(probe);
+  }
+
+  has({ key }: Exchange): boolean {
+    return this.#tape.some((one) => one.key === key);
+  }
+
+  /** The subject of a job, from the replays in this test. It must have kept that of the job's sample. */
+  async subjectOf(job: Job, surroundings: Surroundings): Promise<Subject> {
+    const { instruments } = this.#server;
+    const live = ({ key }: Exchange) => this.#tape.find((one) => one.key === key) as Probe & Write;
+    const sample = live(job.sample);
+    const planned = job.pairings.map(({ alternatives }) =>
+      alternatives
+        .filter(({ first }) => live(first)?.effect !== undefined)
+        .map((one): Meeting => ({ ...one, first: live(one.first), second: live(one.second) })),
+    );
+    const isAtLimit = planned.flat().some((one) => one.isAtLimit);
+    const hasCopies = isAtLimit || (job.hasOwnCases && surroundings.hasRaces);
+    const pause = this.#pauseFor(surroundings);
+    const copies = hasCopies ? await meetingsWithCopies(sample, pause) : [];
+    const meetings = [
+      ...planned,
+      ...(job.hasOwnCases ? copies.map((one) => [one]) : []),
+      ...(isAtLimit ? copies.map((one) => [{ ...one, isAtLimit }]) : []),
+      ...(await meetingsWithBorrowed(sample, job.borrowings, pause, surroundings.onBorrowed)),
+    ];
+    for (const read of this.#reads) if (read.key !== sample.key) this.#more.push((await this.#probeMore(read)).probe);
+    instruments.requester.forgetProfiles();
+    instruments.recorder.forgetDurableCalls();
+    await instruments.processes.newExits();
+
+    const subjects = new Subjects(this.#replayableFor(job, sample, surroundings), { dropsReads: true });
+    const sound = this.#server.forks ? meetings : await withSoundPartners(subjects, sample, meetings);
+    // These two need a read that has followed the write.
+    const { read, twoItems, ...subject } = subjects.of(sample, sound);
+    return job.hasOwnCases ? subject : { ...subject, hasOnlyPairs: true, pairs: () => subjects.pairsOf(sound) };
+  }
+
+  #replayableFor(job: Job, sample: Probe & Write, { observed, isSkipped, isHabit }: Surroundings): Replayable {
+    const { instruments, resetForCase } = this.#server;
+    function of(one: Exchange) {
+      const { endpoint, effect } = one as Probe;
+      if (effect === undefined) return undefined;
+      const { id } = pathWith(effect);
+      // In the state of this test, a borrowed request may take a path that no test takes.
+      const path =
+        one === sample ? job.path : observed.paths.all.find((own) => own.endpoint.name === endpoint && own.id === id);
+      const name = nameOfPath(endpoint, id);
+      return { id, name, title: path?.title ?? name, sample: one as Write };
+    }
+    return {
+      instruments,
+      reset: resetForCase,
+      noise: observed.usage.noiseIn([...observed.traffic.tape, ...this.#tape, ...this.#more]),
+      timeline: this.#checkpoints.timeline,
+      traffic: this.#trafficOf([...this.#tape, ...this.#more], observed),
+      paths: {
+        of,
+        nearestTo: (one) => of(one) ?? observed.paths.nearestTo(one),
+        isSkipped: ({ endpoint }) => isSkipped(endpoint),
+      },
+      isHabit: (read) => isHabit(read as Probe),
+    };
+  }
+
+  #pauseFor({ observed, logins }: Surroundings): Pause {
+    const { stores } = this.#server.instruments;
+    return {
+      rows: this.#rows!,
+      earlier: this.#earlier,
+      signIns: this.#signIns,
+      logins,
+      send: (request, from) => this.#probeMore(request, from),
+      checkpoint: () => this.#checkpoints.take(),
+      keep: (probe) => {
+        this.#more.push({ ...probe, place: this.#tape.length + this.#more.length, isBorrowed: true });
+        return this.#more.at(-1) as Probe & Write;
+      },
+      meetingsOf: (own, other) => meetingsIn(this.#trafficOf([own, other], observed), stores.foreignKeys),
+    };
+  }
+
+  #trafficOf(tape: readonly Probe[], { paths }: Observed): Traffic {
+    const isWriteEndpoint = ({ endpoint }: Exchange) => paths.all.some((path) => path.endpoint.name === endpoint);
+    return new Traffic(tape, (one) => (one as Probe).effect !== undefined && (!one.isRead || isWriteEndpoint(one)));
+  }
+
+  #probeMore(request: Sendable, from: Checkpoint | 'now' = this.#before): Promise<Probed> {
+    const place = this.#tape.length + this.#more.length;
+    const before = from === 'now' ? this.#before : from;
+    return probeOf(this.#server, this.#checkpoints.timeline, request, before, place, from !== 'now');
+  }
+
+  /** Without forks, the test's own calls pass the proxies too. Its open transaction would hide all that a request writes. */
+  async #isAtRest(): Promise<boolean> {
+    const { recorder } = this.#server.instruments;
+    if (this.#server.forks) return true;
+    if (!this.#hasListened) await recorder.listenWhileIdle();
+    this.#hasListened = true;
+    await recorder.rest(WAITS.silence.ms);
+    recorder.background.forgetStrays();
+    return recorder.until('leak', () => recorder.reading.inTransaction.length === 0, WAITS.repair.leastMs);
+  }
+}
+
+/** No rewind reaches the memory of Node.js. So a partner has to show that it replays, as its own job may not have run yet. */
+async function withSoundPartners(subjects: Subjects, sample: Write, all: readonly (readonly Meeting[])[]) {
+  const unsound = new Set<Exchange>();
+  for (const partner of new Set(all.flat().flatMap(({ first, second }) => [first, second]))) {
+    if (partner === sample || !isSuccess(partner) || partner.changes.length === 0) continue;
+    await subjects.control(partner).catch((thrown) => {
+      if (!(thrown instanceof Untested || thrown instanceof NotServed)) throw thrown;
+      unsound.add(partner);
+    });
+  }
+  return all.map((meetings) => meetings.filter(({ first, second }) => !unsound.has(first) && !unsound.has(second)));
+}

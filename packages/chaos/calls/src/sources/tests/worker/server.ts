@@ -1,0 +1,143 @@
+import { HEADERS, RESET_PATH } from '@qflow/adapters';
+import { isNodeEvent } from '@qflow/checkers';
+import type { CaseRun, Cluster } from '@qflow/core';
+import type { Application } from '@qflow/systems';
+import type { CaseLog } from '../../../instruments/harness/case-log.ts';
+import { type Instruments, instrumentsOf, type Sandbox } from '../../../instruments/harness/instruments.ts';
+import type { Exit } from '../../../instruments/harness/processes.ts';
+import { send } from '../../../instruments/http/upstream.ts';
+import { WAITS } from '../../../instruments/trace/waits.ts';
+import { Untested } from '../../../plan/model/untested.ts';
+import type { Message } from './control.ts';
+import { nameOfRefusal, refusedObstacle, refusedPart, replacedPart } from './wording.ts';
+
+const RESET_WITHIN_MS = 30_000;
+/** A fork that takes longer to respond is busy. */
+const IDLE_WITHIN_MS = 1_000;
+const LONGEST_STACK = 20_000;
+
+/** A paused test, in the place of the server that the engine knows. */
+export class PausedServer implements Sandbox {
+  readonly instruments: Instruments;
+  #pause: (Message<'pause'> & { readonly token: string }) | undefined;
+  readonly #node: string;
+  readonly #exits: Exit[] = [];
+  /** Since they were last taken. */
+  #refusals: Message<'refused'>[] = [];
+  /** The requests of this pause meet these refusals without a fault too. */
+  readonly #usual = new Set<string>();
+  #isCutting = false;
+
+  /** The last error that the application has reported. */
+  lastError: string | undefined;
+
+  constructor(run: CaseRun, application: Application, log?: CaseLog) {
+    const { cluster } = run;
+    this.#node = cluster.nodes[0]!.name;
+    const locate: Cluster['locate'] = (node) => ({
+      ...cluster.locate!(node),
+      ...(node.name === this.#node && { url: `http://127.0.0.1:${this.#pause?.port}` }),
+    });
+    const exits = () => [...run.exits(), ...this.#exits].sort((one, other) => one.event.time - other.event.time);
+    const own = { ...run, cluster: Object.create(cluster, { locate: { value: locate } }), exits };
+    this.instruments = instrumentsOf(own, application, undefined, this, log);
+  }
+
+  get forks(): boolean {
+    return this.#pause?.forks !== false;
+  }
+
+  get hasDjango(): boolean {
+    return this.#pause?.hasDjango === true;
+  }
+
+  /** @param pause with the ports that this process dials */
+  enter(pause: Message<'pause'>, token: string): void {
+    this.#pause = { ...pause, token };
+    this.#refusals = [];
+    this.#usual.clear();
+  }
+
+  /** Puts back the files, the mocks and, with forks, all memory. */
+  async reset(): Promise<void> {
+    const { resetPort, token } = this.#pause!;
+    const { signal } = this.instruments.run;
+    const request = { method: 'POST', url: RESET_PATH, headers: { [HEADERS.token]: token }, body: Buffer.alloc(0) };
+    const response = await send({ url: `http://127.0.0.1:${resetPort}` }, request, RESET_WITHIN_MS, signal);
+    signal.throwIfAborted();
+    if (Object(response).status !== 200) throw new Error('the process of its test has ended, or does not respond');
+  }
+
+  async isIdle(): Promise<boolean> {
+    const { application, run } = this.instruments;
+    const hasWorkers = application.services
+      .slice(1)
+      .some(({ role, calls = [] }) => role === 'worker' || calls.length > 0);
+    if (!this.#pause?.tellsIdle || hasWorkers) return false;
+    const { port, token } = this.#pause;
+    const request = {
+      method: 'GET',
+      url: '/',
+      headers: { [HEADERS.token]: token, [HEADERS.idle]: '1' },
+      body: Buffer.alloc(0),
+    };
+    return Object(await send({ url: `http://127.0.0.1:${port}` }, request, IDLE_WITHIN_MS, run.signal)).status === 200;
+  }
+
+  /** A refusal that only a case meets, such as that of a refund, would pass for a bug. @throws Untested */
+  readonly resetForCase = async (): Promise<void> => {
+    const refusal = this.#refusals.splice(0).find((one) => !this.#usual.has(nameOfRefusal(one)));
+    if (refusal !== undefined) throw new Untested(refusedObstacle(refusal));
+    await this.reset();
+  };
+
+  /** After a request without a fault. */
+  takeRefusal(): Message<'refused'> | undefined {
+    for (const one of this.#refusals) this.#usual.add(nameOfRefusal(one));
+    return this.#refusals.splice(0)[0];
+  }
+
+  readonly onRefused = (refusal: Message<'refused'>): void => {
+    const { what, why } = refusedPart(refusal);
+    if (!refusal.isAfterCases && refusal.kind !== 'datagram') this.#refusals.push(refusal);
+    this.instruments.log.leaveOut(what, why);
+  };
+
+  readonly onReplaced = (part: Message<'replaced'>): void => {
+    const { log, stores } = this.instruments;
+    const { what, why } = replacedPart(part);
+    log.leaveOut(what, why);
+    if (part.kind === 'mail') stores.onReplaced('mail');
+    if (part.kind === 'job') stores.onReplaced(`job ${part.name}`);
+  };
+
+  readonly onError = ({ stack, summary, isFatal }: Message<'error'>): void => {
+    const { cluster, history } = this.instruments.run;
+    const node = this.#node;
+    if (this.#isCutting) return;
+    this.lastError = summary;
+    cluster.appendError!(cluster.nodes[0]!, `${stack.slice(-LONGEST_STACK)}\n`);
+    if (!isFatal) return;
+    history.nodeEvent({ node, event: 'uncaught-error', value: null, honest: true, time: cluster.clock.nowNs() });
+    this.#exits.push({
+      event: history.soFar().events.findLast(isNodeEvent)!,
+      how: 'an uncaught error would end a real server',
+      error: summary,
+    });
+  };
+
+  /** Without forks, only a cut ends the transactions that requests have left open. */
+  async restart(): Promise<void> {
+    const { recorder } = this.instruments;
+    await this.reset();
+    if (this.forks || recorder.reading.inTransaction.length === 0) return;
+    this.#isCutting = true;
+    try {
+      await recorder.tap.disconnect([this.#node]);
+      await recorder.tap.disconnect([]);
+      await recorder.listen('exit', WAITS.exit.ms);
+    } finally {
+      this.#isCutting = false;
+    }
+  }
+}
