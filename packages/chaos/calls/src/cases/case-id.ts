@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { Point } from '../instruments/trace/call.ts';
+import type { Call } from '../instruments/trace/call.ts';
 import type { CaseSpec } from './case.ts';
 
 // Users have stored the names and ids of cases. So no text of this file may change, however calls are displayed.
@@ -7,7 +7,7 @@ import type { CaseSpec } from './case.ts';
 const LONGEST_SHAPE = 100;
 
 /** A call, as the name of a case has it. */
-export function nameOfCall({ caller, dependency, shape, occurrence }: Point): string {
+export function nameOfCall({ caller, dependency, shape, occurrence }: Call): string {
   const short = shape
     .replace(/^select (.*?) from /, (whole, columns: string) => (columns.length > 30 ? 'select … from ' : whole))
     .replace(/^(insert into \S+) ?\([^)]{30,}\)/, '$1 (…)');

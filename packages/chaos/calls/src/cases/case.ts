@@ -1,12 +1,12 @@
 import type { Entry, Scenario } from '../instruments/harness/entry.ts';
-import type { Point } from '../instruments/trace/call.ts';
+import type { Call } from '../instruments/trace/call.ts';
 import type { Step } from './steps.ts';
-import type { Alarm } from './violation.ts';
+import type { Violation } from './violation.ts';
 
 export interface Attempt {
   /** The fault or the race, as in `server died after "commit [insert orders]"`. */
   readonly event: string;
-  readonly alarms: readonly Alarm[];
+  readonly violations: readonly Violation[];
   readonly lanes: readonly string[];
   readonly steps: readonly Step[];
   /** Of the two requests of a race. A request that was not sent has none. */
@@ -30,12 +30,12 @@ export interface CaseRequest
   /** Its name is that of no write endpoint, as with a read or a timer. */
   readonly isNoEndpoint?: boolean;
   /** Without a fault. */
-  readonly calls: readonly Point[];
+  readonly calls: readonly Call[];
   /** Sends it alone, with an error at this call. `watched` gets the function that does so, and runs it. */
-  failAt?(call: Point, watched: (send: () => Promise<boolean>) => Promise<void>): Promise<void>;
+  failAt?(call: Call, watched: (send: () => Promise<boolean>) => Promise<void>): Promise<void>;
 }
 
-export const NOTHING: Attempt = { event: '', alarms: [], lanes: [], steps: [] };
+export const NOTHING: Attempt = { event: '', violations: [], lanes: [], steps: [] };
 
 /** Of the cases with one `of`, only so many run: those with the lowest ranks. `--all-cases` runs the others. */
 export interface Quota {
@@ -60,7 +60,7 @@ export interface CaseSpec extends Priority {
   /** Its row and column in the table of coverage, which together are its name. */
   readonly call: string;
   readonly fault: string;
-  readonly point?: Point;
+  readonly point?: Call;
   /** Its priority under a brief budget, where that differs. */
   readonly whenBrief?: Partial<Priority>;
   /** It holds its entry while the duplicate runs. An entry without such a case has not been raced. */
@@ -83,7 +83,7 @@ export interface Case {
   /** One for each lane of a race, and otherwise one for both lanes. Absent: the case is the same for every entry. */
   readonly requests?: readonly CaseRequest[];
   /** Of a race: the calls of each request when it runs after the other. */
-  readonly callsAsSecond?: readonly (readonly Point[])[];
+  readonly callsAsSecond?: readonly (readonly Call[])[];
   /** For titles, where no call fails and no two requests race, as in `a burst of orders ends`. */
   readonly occasion?: string;
   /** Null: its call was not made. */

@@ -3,13 +3,13 @@ import { traitsOf } from '@qflow/protocols';
 import { withPlaceholders } from '../instruments/effects/names.ts';
 import type { Reply } from '../instruments/harness/entry.ts';
 import type { Words } from '../instruments/harness/words.ts';
-import { brief, hasData, type Point } from '../instruments/trace/call.ts';
+import { brief, type Call, hasData } from '../instruments/trace/call.ts';
 
 type Lane = CaseStep['lane'];
 
 /** A step with its call. `isTelling`: a long run of calls shows it. */
 export type Step = CaseStep & {
-  readonly call?: Point;
+  readonly call?: Call;
   readonly isTelling?: boolean;
   /** Of a response. */
   readonly reply?: Pick<Reply, 'code' | 'hasFailedAfterwards'>;
@@ -33,9 +33,9 @@ export const responseStep = (lane: Lane, reply: Reply, words: Words): Step => ({
 });
 
 export const callSteps = (
-  calls: readonly Point[],
-  laneOf: (call: Point) => Lane,
-  tells = (_: Point) => false,
+  calls: readonly Call[],
+  laneOf: (call: Call) => Lane,
+  tells = (_: Call) => false,
 ): readonly Step[] =>
   calls.map((call) => ({
     lane: laneOf(call),
@@ -65,7 +65,7 @@ export function condensed(steps: readonly Step[], decisive: readonly Step[]): re
   });
 }
 
-function remarkOn({ outcome, isEmpty, kind, protocol, error }: Point): string {
+function remarkOn({ outcome, isEmpty, kind, protocol, error }: Call): string {
   if (error === 'deadlock') return ' (deadlock)';
   if (outcome !== 'ok') return ' (fails)';
   return isEmpty && traitsOf(protocol).effect === 'stores' && (kind === 'read' || kind === 'write')
@@ -73,9 +73,9 @@ function remarkOn({ outcome, isEmpty, kind, protocol, error }: Point): string {
     : '';
 }
 
-export const isRefusedByStore = (call: Point): boolean =>
+export const isRefusedByStore = (call: Call): boolean =>
   call.outcome === 'error' && (hasData(call) || call.kind === 'commit');
 
 /** The call whose error has ended the request of a lane. */
-export const refusedCallOf = (steps: readonly Step[], lane: number): Point | undefined =>
+export const refusedCallOf = (steps: readonly Step[], lane: number): Call | undefined =>
   steps.findLast((step) => step.lane === lane && step.call && isRefusedByStore(step.call))?.call;

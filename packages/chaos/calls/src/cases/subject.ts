@@ -27,7 +27,7 @@ export interface Subject {
   verify?(): Promise<void>;
   pairs(plain: Reference, sampler: Sampler): AsyncIterable<Pair>;
   /** The entry, each time with a later one on the same rows. */
-  sequels?(): readonly Sequel[];
+  followUps?(): readonly FollowUp[];
   /** Reads that work in its state, and that may query its tables in several calls. */
   readsBeside?(): readonly Entry[];
   twoItems?(): readonly TwoItems[];
@@ -58,7 +58,7 @@ export interface Pair extends Scenario {
   whyNot?(): Promise<string | undefined>;
 }
 
-export interface Sequel extends Pair {
+export interface FollowUp extends Pair {
   /** The state before the second entry, which has the effect of the first. */
   readonly afterFirst?: Origin;
 }

@@ -34,7 +34,7 @@ export const senders: Readonly<Record<Sender, string>> = {
   plain: 'a plain request',
 };
 
-/** All that a case has left, whichever part of it an alarm is about. */
+/** All that a case has left, whichever part of it a violation is about. */
 export interface Effect {
   readonly after: 'race' | 'success' | 'failure';
   /** From the whole request, or from the nearest serial order. */
@@ -54,7 +54,7 @@ export interface Evidence {}
 export type RuleName = keyof Evidence;
 
 /** One rule that an attempt has broken, with its evidence. */
-export type Alarm<Name extends RuleName = RuleName> = {
+export type Violation<Name extends RuleName = RuleName> = {
   [Rule in Name]: Readonly<Evidence[Rule]> &
     Partial<Compared> & {
       readonly rule: Rule;
@@ -70,7 +70,7 @@ export type Alarm<Name extends RuleName = RuleName> = {
     };
 }[Name];
 
-export const causeOf = ({ rule, subject }: Alarm): string => `${rule}: ${subject}`;
+export const causeOf = ({ rule, subject }: Violation): string => `${rule}: ${subject}`;
 
 export const compared = (mismatch: Mismatch, comparedWith = 'without a fault'): Compared => ({
   subject: subjectsOf(mismatch),
@@ -78,26 +78,26 @@ export const compared = (mismatch: Mismatch, comparedWith = 'without a fault'): 
   comparedWith,
 });
 
-export const minorAlarm = (excuse: Excuse, mismatch: Mismatch, comparedWith?: string): Alarm => ({
+export const minorViolation = (excuse: Excuse, mismatch: Mismatch, comparedWith?: string): Violation => ({
   rule: 'minor-difference',
   excuse,
   ...compared(mismatch, comparedWith),
 });
 
 /** One note for each excuse. */
-export const minorIn = ({ minor }: Graded, comparedWith?: string): readonly Alarm[] =>
+export const minorIn = ({ minor }: Graded, comparedWith?: string): readonly Violation[] =>
   groupsOf(minor, ({ excuse }) => excuse).map((group) =>
-    minorAlarm(group[0]!.excuse, mismatchOf(group.map(({ pair }) => pair)), comparedWith),
+    minorViolation(group[0]!.excuse, mismatchOf(group.map(({ pair }) => pair)), comparedWith),
   );
 
-export const withEffect = (effect: Effect, alarms: readonly Alarm[]): readonly Alarm[] =>
-  alarms.map((alarm) => ({ ...alarm, effect }));
+export const withEffect = (effect: Effect, violations: readonly Violation[]): readonly Violation[] =>
+  violations.map((violation) => ({ ...violation, effect }));
 
 /** The rows in which an effect differs from the nearest sound state. */
-export const storedDifferences = ({ effect }: Alarm): readonly LinePair[] =>
+export const storedDifferences = ({ effect }: Violation): readonly LinePair[] =>
   effect === undefined ? [] : allPairsIn(effect.left ?? effect.differences).filter(isStored);
 
-export function brokenReadIn({ brokenRead, effect }: Alarm): Alarm['brokenRead'] {
+export function brokenReadIn({ brokenRead, effect }: Violation): Violation['brokenRead'] {
   const failed = effect?.differences.extra.find(
     (line) => isError(line.fact.status) && effect.left?.extra.includes(line) !== false,
   );
@@ -105,8 +105,8 @@ export function brokenReadIn({ brokenRead, effect }: Alarm): Alarm['brokenRead']
 }
 
 /** Where only reads differ without an excuse: the excused rows that they have queried. Those reads are right, and the rows are not. */
-export function shownByReads(alarm: Alarm): readonly LinePair[] {
-  const lines = alarm.mismatch === undefined ? [] : linesIn(alarm.mismatch);
+export function shownByReads(violation: Violation): readonly LinePair[] {
+  const lines = violation.mismatch === undefined ? [] : linesIn(violation.mismatch);
   const isShown = (fact: Fact): boolean => !traitsOf(fact.store!.protocol).usuallyCaches && isQueried(fact, lines);
-  return lines.every(isRead) ? storedDifferences(alarm).filter((pair) => isShown(factOf(pair))) : [];
+  return lines.every(isRead) ? storedDifferences(violation).filter((pair) => isShown(factOf(pair))) : [];
 }

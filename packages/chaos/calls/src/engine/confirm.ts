@@ -1,9 +1,9 @@
 import type { Attempt, Case } from '../cases/case.ts';
-import type { Alarm } from '../cases/violation.ts';
+import type { Violation } from '../cases/violation.ts';
 import { damageOf } from '../findings/damage.ts';
-import { sightingOf } from '../findings/findings.ts';
+import { occurrenceOf } from '../findings/findings.ts';
 import { idOf } from '../findings/identity.ts';
-import type { Sighting } from '../findings/occurrence.ts';
+import type { Occurrence } from '../findings/occurrence.ts';
 import { isFailure } from '../findings/policy.ts';
 import type { Instruments } from '../instruments/harness/instruments.ts';
 import type { Sampler } from '../instruments/harness/sampler.ts';
@@ -13,7 +13,7 @@ import type { Verifier } from '../kinds/attempts/verifier.ts';
 export type Timed = Attempt & { readonly time: number; readonly durationMs: number };
 
 type Given = Pick<Instruments, 'run' | 'waits'> & { readonly sampler: Pick<Sampler, 'masks'> };
-type Opened = Case & Pick<Sighting, 'point'> & { readonly isOptional?: boolean };
+type Opened = Case & Pick<Occurrence, 'point'> & { readonly isOptional?: boolean };
 
 /** Null: no try has met its call. An optional case gets one further try. */
 async function reached({ run: { cluster }, waits }: Given, one: Opened): Promise<Timed | null> {
@@ -27,7 +27,7 @@ async function reached({ run: { cluster }, waits }: Given, one: Opened): Promise
 }
 
 /**
- * Under a baseline file, the first attempt hardly waits for repairs. It counts only where the file covers all its alarms, since only
+ * Under a baseline file, the first attempt hardly waits for repairs. It counts only where the file covers all its violations, since only
  * an attempt shows which finding a case has.
  */
 export async function firstAttempt(
@@ -37,7 +37,7 @@ export async function firstAttempt(
 ): Promise<Timed | null> {
   if (context.run.baseline?.isUpdated !== false || context.verifier === undefined) return reached(context, one);
   const { result, wasCutShort } = await context.verifier.briefly(() => reached(context, one));
-  return !wasCutShort || (result !== null && result.alarms.length > 0 && isCovered(result))
+  return !wasCutShort || (result !== null && result.violations.length > 0 && isCovered(result))
     ? result
     : reached(context, one);
 }
@@ -45,48 +45,51 @@ export async function firstAttempt(
 /** A failure stands only if the runs without a fault are still as they were. */
 export async function confirmed(context: Given, one: Opened, first: Timed): Promise<Timed | null> {
   const counted = await repeated(context, one, first);
-  if (!counted?.alarms.some((alarm) => alarm.mismatch !== undefined && isFailure(alarm))) return counted;
+  if (!counted?.violations.some((violation) => violation.mismatch !== undefined && isFailure(violation)))
+    return counted;
   const { version } = context.sampler.masks;
   await one.recheck?.();
   if (context.sampler.masks.version === version) return counted;
   const again = await reached(context, one);
-  return again === null || again.alarms.length === 0 ? again : repeated(context, one, again);
+  return again === null || again.violations.length === 0 ? again : repeated(context, one, again);
 }
 
 /** A new cause counts if two of up to three attempts have it. A failure that neither repeats nor is explained by new masks is a warning. */
 async function repeated(context: Given, one: Opened, first: Timed): Promise<Timed | null> {
   const [{ masks }, { clock }] = [context.sampler, context.run.cluster];
   const { version } = masks;
-  if (first.alarms.some((alarm) => alarm.mismatch !== undefined || isFailure(alarm))) await one.relearn?.();
+  if (first.violations.some((violation) => violation.mismatch !== undefined || isFailure(violation)))
+    await one.relearn?.();
   const sinceMs = (clock.nowNs() - first.time) / 1e6 - first.durationMs;
   if (sinceMs < WAITS.log.ms) await context.waits.sleep('log', WAITS.log.ms - sinceMs);
-  const isExplained = ({ mismatch }: Alarm): boolean => mismatch !== undefined && masks.version > version;
+  const isExplained = ({ mismatch }: Violation): boolean => mismatch !== undefined && masks.version > version;
   const idsIn = (attempt: Timed) =>
-    attempt.alarms
-      .map((alarm) => sightingOf(one, attempt, alarm))
+    attempt.violations
+      .map((violation) => occurrenceOf(one, attempt, violation))
       .map((own) => JSON.stringify([idOf(own), damageOf(own).filter(({ incidental }) => !incidental)]));
   const attempts = [first];
   let confirmed: Timed | null = null;
   for (let count = 0; count < 2; count++) {
     const next = await reached(context, one);
     if (next === null) return confirmed;
-    const earlier = attempts.flatMap(({ alarms }) => alarms);
-    const alarms = next.alarms.filter(({ rule }) => earlier.some((alarm) => alarm.rule === rule));
-    const isRepeated = alarms.some(isFailure) || (alarms.length > 0 && ![...earlier, ...next.alarms].some(isFailure));
+    const earlier = attempts.flatMap(({ violations }) => violations);
+    const violations = next.violations.filter(({ rule }) => earlier.some((violation) => violation.rule === rule));
+    const isRepeated =
+      violations.some(isFailure) || (violations.length > 0 && ![...earlier, ...next.violations].some(isFailure));
     // A chance difference would give the finding another id or other damage, so a third attempt decides where two differ.
-    const isSteady = idsIn({ ...next, alarms }).every((id) => idsIn(first).includes(id));
-    if (isRepeated) confirmed = { ...next, alarms };
+    const isSteady = idsIn({ ...next, violations }).every((id) => idsIn(first).includes(id));
+    if (isRepeated) confirmed = { ...next, violations };
     if (isRepeated && isSteady) return confirmed;
     attempts.push(next);
   }
   if (confirmed !== null) return confirmed;
   const failureIn = (attempt: Timed) =>
-    attempt.alarms.find((alarm) => isFailure(alarm) && !(attempt === first && isExplained(alarm)));
+    attempt.violations.find((violation) => isFailure(violation) && !(attempt === first && isExplained(violation)));
   const failed = attempts.find(failureIn);
-  if (failed === undefined) return { ...first, alarms: [] };
-  const alarm = failureIn(failed)!;
+  if (failed === undefined) return { ...first, violations: [] };
+  const violation = failureIn(failed)!;
   return {
     ...failed,
-    alarms: [{ rule: 'unrepeated', subject: alarm.subject, failure: alarm, attempts: attempts.length }],
+    violations: [{ rule: 'unrepeated', subject: violation.subject, failure: violation, attempts: attempts.length }],
   };
 }

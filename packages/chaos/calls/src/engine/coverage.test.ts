@@ -39,7 +39,7 @@ test.each([
   expect(shown.a).toMatchObject({ outcome: 'failed' });
 });
 
-test('an obstacle leaves a guessed function without a race, and an internal error stays one', () => {
+test('a reason leaves a guessed function without a race, and an internal error stays one', () => {
   const { coverage, shown } = planned(true, true);
   coverage.end('a', { cause: 'refused', why: '', fix: '' });
   coverage.end('b', { cause: 'internal-error', message: '' });

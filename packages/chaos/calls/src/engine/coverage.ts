@@ -10,7 +10,7 @@ import {
   wasInjected,
 } from '@qflow/core';
 import type { CaseLog } from '../instruments/harness/case-log.ts';
-import { explain, type Obstacle } from '../plan/model/untested.ts';
+import { explain, type UntestedReason } from '../plan/model/untested.ts';
 import type { Planned } from '../plan/observed.ts';
 
 const WITHOUT_CASE = {
@@ -146,7 +146,7 @@ export class Coverage {
     for (const one of hasFailed ? [title, ...changed] : changed) this.end(one, 'passed');
   }
 
-  end(title: string, given: 'passed' | Obstacle): void {
+  end(title: string, given: 'passed' | UntestedReason): void {
     const end = given === 'passed' && this.#failed.has(title) ? 'failed' : given;
     const row = this.#rows.get(title)!;
     const { outcome } = row.verdict;

@@ -15,7 +15,7 @@ import { kindsOfCommands } from '../kinds/commands.ts';
 import { type Candidate, casesOf, type Kind, outlineOf, type Suite } from '../kinds/kind.ts';
 import { pairRaces } from '../kinds/pair-races.ts';
 import { redeliveries } from '../kinds/redeliveries.ts';
-import { explain, type Obstacle, obstacleOf } from '../plan/model/untested.ts';
+import { explain, type UntestedReason, untestedReasonOf } from '../plan/model/untested.ts';
 import { Planner } from '../plan/planner.ts';
 import { profile, untested, verifyReplay } from './profile.ts';
 import { CaseRunner, type Selected } from './run-cases.ts';
@@ -253,11 +253,11 @@ class Engine {
       // An obstacle must not hide a defect of the tool, or a process that has exited and does not start again.
       const mayLeaveOut = (): boolean =>
         isOptional && (run.exits().length === exits || !run.supervisor?.excusedRestart());
-      const obstacle = await this.#obstacleTo(async () => {
+      const untestedReason = await this.#whyNotRepeatable(async () => {
         const cases = await this.#runner.measured('plan', () => casesFor(plan));
         if (cases.length === 0) return;
         if (coverage) run.onCase(`${noun} of ${name}`, place + 1, all.length);
-        if (await this.#obstacleTo(() => verifyReplay(context))) {
+        if (await this.#whyNotRepeatable(() => verifyReplay(context))) {
           open.delete(plan);
           return leaveOut(name, NOT_REPLAYED, [plan]);
         }
@@ -268,30 +268,30 @@ class Engine {
         if (!mayLeaveOut() || !(thrown instanceof NotServed || thrown instanceof Unanswered)) throw thrown;
         return void log.leaveOut(`${noun} of ${name}`, thrown.message, { entries: [context.subject.name] });
       });
-      if (obstacle === undefined) continue;
+      if (untestedReason === undefined) continue;
       open.delete(plan);
-      if (mayLeaveOut() && mayStayUntested(obstacle)) leaveOut(name, explain(obstacle).why, [plan]);
-      else coverage!.end(name, obstacle);
+      if (mayLeaveOut() && mayStayUntested(untestedReason)) leaveOut(name, explain(untestedReason).why, [plan]);
+      else coverage!.end(name, untestedReason);
     }
   }
 
   async #guarded(subject: Subject, work: () => Promise<void>): Promise<void> {
-    const obstacle = await this.#obstacleTo(work);
-    if (obstacle === undefined) return;
-    if (subject.hasOnlyPairs && mayStayUntested(obstacle))
-      this.#instruments.log.leaveOut(`further pairs of ${titleOf(subject)}`, explain(obstacle).why);
-    else this.#source.coverage!.end(titleOf(subject), obstacle);
+    const untestedReason = await this.#whyNotRepeatable(work);
+    if (untestedReason === undefined) return;
+    if (subject.hasOnlyPairs && mayStayUntested(untestedReason))
+      this.#instruments.log.leaveOut(`further pairs of ${titleOf(subject)}`, explain(untestedReason).why);
+    else this.#source.coverage!.end(titleOf(subject), untestedReason);
   }
 
   /** With a verdict for each entry, one that cannot be tested does not end the others. */
-  async #obstacleTo(work: () => Promise<void>): Promise<Obstacle | undefined> {
+  async #whyNotRepeatable(work: () => Promise<void>): Promise<UntestedReason | undefined> {
     try {
       return void (await work());
     } catch (thrown) {
       if (this.#source.coverage === undefined) throw thrown;
       this.#instruments.run.signal.throwIfAborted();
       await this.#instruments.recorder.tap.release('deliver');
-      return obstacleOf(thrown);
+      return untestedReasonOf(thrown);
     }
   }
 }

@@ -37,7 +37,7 @@ async function historyOf(
     const one: Case = {
       async attempt() {
         const next = left.shift();
-        const alarms =
+        const violations =
           next === 'x'
             ? [
                 {
@@ -46,7 +46,7 @@ async function historyOf(
                 },
               ]
             : [];
-        return next === 'x' || next === '.' ? { event: `cut ${place}`, alarms, lanes: [], steps: [] } : null;
+        return next === 'x' || next === '.' ? { event: `cut ${place}`, violations, lanes: [], steps: [] } : null;
       },
       ...(learnsMask && { [learnsMask]: async () => masks.hideRows(added('lines')) }),
     };

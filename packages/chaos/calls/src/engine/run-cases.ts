@@ -2,7 +2,7 @@ import { type CaseResult, caseEvents, groupsOf, wasInjected } from '@qflow/core'
 import type { Attempt, Case } from '../cases/case.ts';
 import { type Subject, titleOf } from '../cases/subject.ts';
 import { UNANSWERED_EVENT } from '../findings/checks.ts';
-import { Findings, sightingOf } from '../findings/findings.ts';
+import { Findings, occurrenceOf } from '../findings/findings.ts';
 import { pairingOf } from '../findings/occurrence.ts';
 import { isFailure } from '../findings/policy.ts';
 import { NO_TIME } from '../instruments/harness/case-log.ts';
@@ -12,7 +12,7 @@ import type { Sampling } from '../instruments/harness/sampler.ts';
 import { WAITS } from '../instruments/trace/waits.ts';
 import type { Context } from '../kinds/attempts/context.ts';
 import type { Candidate } from '../kinds/kind.ts';
-import { obstacleOf } from '../plan/model/untested.ts';
+import { untestedReasonOf } from '../plan/model/untested.ts';
 import { confirmed, firstAttempt } from './confirm.ts';
 import type { Coverage } from './coverage.ts';
 import type { Deadline } from './deadline.ts';
@@ -95,19 +95,22 @@ export class CaseRunner {
 
   /** Resolves with whether it fails the run. */
   async #runOne(context: Given, one: Selected & Case, findings: Findings): Promise<boolean> {
-    const sightingsIn = (attempt: Attempt) => attempt.alarms.map((alarm) => sightingOf(one, attempt, alarm));
+    const occurrencesIn = (attempt: Attempt) =>
+      attempt.violations.map((violation) => occurrenceOf(one, attempt, violation));
     const first = await firstAttempt(context, one, (attempt) =>
-      sightingsIn(attempt).every((own) => findings.isInBaseline(own)),
+      occurrencesIn(attempt).every((own) => findings.isInBaseline(own)),
     );
-    const unseen = first === null ? [] : sightingsIn(first).filter((own) => !findings.has(own));
+    const unseen = first === null ? [] : occurrencesIn(first).filter((own) => !findings.has(own));
     const counted = unseen.every((own) => findings.isInBaseline(own)) ? first : await confirmed(context, one, first!);
     if (first === null || counted === null) {
       this.#end(one, { ...one.result, outcome: 'not-reached' });
       return false;
     }
-    const sightings = sightingsIn(counted);
-    const areNew = sightings.map((sighting) => findings.add(sighting, counted, one.result.id, one.result.endpoint));
-    const outcome = counted.alarms.some(isFailure) ? 'failed' : sightings.length > 0 ? 'warned' : 'held';
+    const occurrences = occurrencesIn(counted);
+    const areNew = occurrences.map((occurrence) =>
+      findings.add(occurrence, counted, one.result.id, one.result.endpoint),
+    );
+    const outcome = counted.violations.some(isFailure) ? 'failed' : occurrences.length > 0 ? 'warned' : 'held';
     const durationMs = Math.round(first.durationMs);
     this.#end(one, { ...one.result, outcome: counted.isSkipped ? 'skipped' : outcome, durationMs });
     if (unseen.length > 0) await context.waits.sleep('log', WAITS.log.ms);
@@ -122,7 +125,7 @@ export class CaseRunner {
     await processes.newExits();
     if (one.isOptional)
       log.leaveOut(`the case "${one.result.name}"`, unanswered.message, { entries: [one.subject!.name] });
-    else if (this.#coverage) this.#coverage.end(titleOf(one.subject!), obstacleOf(unanswered));
+    else if (this.#coverage) this.#coverage.end(titleOf(one.subject!), untestedReasonOf(unanswered));
     else log.record(UNANSWERED_EVENT, { name: one.result.name, why: unanswered.message });
     this.#end(one, { ...one.result, outcome: 'not-reached' });
     return false;

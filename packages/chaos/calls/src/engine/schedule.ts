@@ -78,12 +78,12 @@ export class Schedule {
     for (const title of coverage.open)
       if (this.#rows.has(title) && !titles.has(title) && !this.#samples.has(title)) coverage.drop(title);
     for (const row of rows) {
-      const { title, planned, cause, obstacle } = row;
+      const { title, planned, cause, untestedReason } = row;
       const isNew = coverage.outcomeOf(title) === undefined;
       this.#rows.set(title, row);
       if (isNew) coverage.plan(title, planned, cause);
-      if (!isNew || cause !== 'cut-short' || obstacle === undefined) continue;
-      coverage.end(title, obstacle);
+      if (!isNew || cause !== 'cut-short' || untestedReason === undefined) continue;
+      coverage.end(title, untestedReason);
       this.#instruments.run.tell?.(coverage.lineOf(title), 'detail');
     }
   }
@@ -92,7 +92,7 @@ export class Schedule {
   due(plan: Plan): readonly Job[] {
     if (this.ledger.hasRunCase && typeof this.#instruments.run.selection === 'object') return [];
     const past = this.#past;
-    const alone = { ...plan, pairings: [], loans: [] };
+    const alone = { ...plan, pairings: [], crossTestPairs: [] };
     const jobs =
       this.#pass === 'faults'
         ? plan.paths.flatMap((path): Job | [] => {

@@ -1,7 +1,7 @@
 import { type CodePlace, type Consequence, type Damage, levelOf } from '@qflow/core';
 import { digestOf } from '../cases/case-id.ts';
 import { isAmong } from '../instruments/trace/call.ts';
-import type { Sighting } from './occurrence.ts';
+import type { Occurrence } from './occurrence.ts';
 import { noiseOf } from './policy.ts';
 import { ruleOf } from './rules/catalogue.ts';
 
@@ -10,23 +10,24 @@ import { ruleOf } from './rules/catalogue.ts';
  * A note stands for all of its kind, unless its line has to change.
  */
 export function groupOf(
-  sighting: Sighting,
+  occurrence: Occurrence,
   {
     consequence,
     damage,
     places = [],
   }: { consequence: Consequence; damage?: readonly Damage[]; places?: readonly CodePlace[] },
 ): string | undefined {
-  const { alarm } = sighting;
-  if (levelOf(consequence) === 'note' && alarm.rule !== 'unsorted-locks') return digestOf(noiseOf(alarm) ?? alarm.rule);
+  const { violation } = occurrence;
+  if (levelOf(consequence) === 'note' && violation.rule !== 'unsorted-locks')
+    return digestOf(noiseOf(violation) ?? violation.rule);
   const [place] = places;
   const line = place?.line === undefined ? undefined : `${place.file}:${place.line}`;
-  const cause = ruleOf(alarm).cause?.(sighting) ?? line ?? statementsOf(sighting, damage ?? []);
-  return cause && digestOf(`${alarm.rule} ${cause}`);
+  const cause = ruleOf(violation).cause?.(occurrence) ?? line ?? statementsOf(occurrence, damage ?? []);
+  return cause && digestOf(`${violation.rule} ${cause}`);
 }
 
 /** Without a line, one cause is the same damage by the same statements. */
-function statementsOf({ steps, point }: Sighting, all: readonly Damage[]): string | undefined {
+function statementsOf({ steps, point }: Occurrence, all: readonly Damage[]): string | undefined {
   const damage = all.filter(({ incidental }) => !incidental);
   const tables = damage.flatMap(({ table }) => table ?? []);
   const writes = steps.flatMap(({ call }) =>

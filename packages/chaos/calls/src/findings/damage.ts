@@ -5,7 +5,7 @@ import { hasTime } from '../instruments/effects/generated.ts';
 import { allPairsIn } from '../instruments/effects/grader.ts';
 import { columnName } from '../instruments/effects/names.ts';
 import { isSent } from '../instruments/effects/roles.ts';
-import { isRace, type Sighting } from './occurrence.ts';
+import { isRace, type Occurrence } from './occurrence.ts';
 import { atEach, type Piece, pieceOf, wordsOf } from './pieces.ts';
 import { isFailure, onlyWarns } from './policy.ts';
 import { ruleOf } from './rules/catalogue.ts';
@@ -15,64 +15,76 @@ import { isDoubled, isOrphaned, lastWriter } from './wrong-rows.ts';
 // Baseline files hold these words. They must not depend on the reads that were chosen, or on the rule that these have led to.
 
 /** All damage that one case shows. */
-export function damageOf(sighting: Sighting): readonly Damage[] {
-  const { alarm } = sighting;
-  if (alarm.rule === 'unrepeated') return damageOf({ ...sighting, alarm: alarm.failure });
-  if (alarm.rule === 'repaired-by-command')
-    return damageOf({ ...sighting, alarm: alarm.failure }).map((one) => ({ ...one, warning: true }));
-  const trigger = triggerOf(sighting);
-  const stored = storedPieces(sighting);
-  const breaksRead = alarm.effect !== undefined && stored.length > 0 && brokenReadIn(alarm) !== undefined;
-  const rule = ruleOf(alarm);
+export function damageOf(occurrence: Occurrence): readonly Damage[] {
+  const { violation } = occurrence;
+  if (violation.rule === 'unrepeated') return damageOf({ ...occurrence, violation: violation.failure });
+  if (violation.rule === 'repaired-by-command')
+    return damageOf({ ...occurrence, violation: violation.failure }).map((one) => ({ ...one, warning: true }));
+  const trigger = triggerOf(occurrence);
+  const stored = storedPieces(occurrence);
+  const breaksRead = violation.effect !== undefined && stored.length > 0 && brokenReadIn(violation) !== undefined;
+  const rule = ruleOf(violation);
   const isToldByData = breaksRead
-    ? alarm.rule === 'no-recovery' || rule.isOfData
+    ? violation.rule === 'no-recovery' || rule.isOfData
     : rule.isOfData && stored.some(({ incidental }) => !incidental);
   const pieces = [
     ...stored,
-    ...('lost' in alarm ? alarm.lost : []).flatMap(({ store, subject }) =>
-      atEach(sighting, { kind: 'lost write', service: store!.service, table: subject }),
+    ...('lost' in violation ? violation.lost : []).flatMap(({ store, subject }) =>
+      atEach(occurrence, { kind: 'lost write', service: store!.service, table: subject }),
     ),
-    ...(breaksRead ? atEach(sighting, { kind: 'broken read' }) : []),
-    ...(isToldByData ? [] : (rule.damage?.(sighting) ?? atEach(sighting, pieceOf(sighting)))),
-    ...statesIn(sighting).flatMap(([field, state]) => atEach(sighting, { kind: 'job state', columns: [field], state })),
+    ...(breaksRead ? atEach(occurrence, { kind: 'broken read' }) : []),
+    ...(isToldByData ? [] : (rule.damage?.(occurrence) ?? atEach(occurrence, pieceOf(occurrence)))),
+    ...statesIn(occurrence).flatMap(([field, state]) =>
+      atEach(occurrence, { kind: 'job state', columns: [field], state }),
+    ),
   ];
   // With other reads this leftover is a warning, and its retry a finding of its own.
   const ofRetry =
-    alarm.rule === 'half-done' && alarm.retry ? atEach(sighting, { kind: wordsOf(alarm.retry), incidental: true }) : [];
-  const mark = isLastingWarning(sighting) && { warning: true as const };
+    violation.rule === 'half-done' && violation.retry
+      ? atEach(occurrence, { kind: wordsOf(violation.retry), incidental: true })
+      : [];
+  const mark = isLastingWarning(occurrence) && { warning: true as const };
   return joinedDamage([
     ...pieces.map((one) => ({ ...one, trigger, ...mark })),
-    ...(alarm.rule === 'stuck-retry' && alarm.leftover ? damageOf({ ...sighting, alarm: alarm.leftover }) : []),
+    ...(violation.rule === 'stuck-retry' && violation.leftover
+      ? damageOf({ ...occurrence, violation: violation.leftover })
+      : []),
     ...ofRetry.map((one): Damage => ({ ...one, trigger: 'retry', ...mark })),
   ]);
 }
 
-function triggerOf(sighting: Sighting): Damage['trigger'] {
-  const { rule, when, effect } = sighting.alarm;
-  if (isRace(sighting) || ['racing-starts', 'overlapping-jobs', 'foreign-read', 'unsorted-locks'].includes(rule))
+function triggerOf(occurrence: Occurrence): Damage['trigger'] {
+  const { rule, when, effect } = occurrence.violation;
+  if (isRace(occurrence) || ['racing-starts', 'overlapping-jobs', 'foreign-read', 'unsorted-locks'].includes(rule))
     return 'race';
   if (when === 'retried' || rule === 'stuck-retry' || rule === 'blocked-retry') return 'retry';
-  if (sighting.point === undefined && sighting.requests !== undefined) return 'retry';
+  if (occurrence.point === undefined && occurrence.requests !== undefined) return 'retry';
   return effect?.after === 'success' ? 'acknowledged fault' : 'fault';
 }
 
 /** Most small differences become failures once a read shows them. */
-const isLastingWarning = ({ alarm }: Sighting): boolean =>
-  alarm.rule === 'minor-difference' ? ['retry', 'gap', 'each-process'].includes(alarm.excuse) : !isFailure(alarm);
+const isLastingWarning = ({ violation }: Occurrence): boolean =>
+  violation.rule === 'minor-difference'
+    ? ['retry', 'gap', 'each-process'].includes(violation.excuse)
+    : !isFailure(violation);
 
 /** A failed request is compared both with the whole request and with none, excused differences included. */
-function storedPieces(sighting: Sighting): readonly Piece[] {
-  const { alarm } = sighting;
-  const { rule, effect, mismatch = effect?.differences } = alarm;
-  if (mismatch === undefined || (effect === undefined && !ruleOf(alarm).isOfData && rule !== 'overlapping-jobs'))
+function storedPieces(occurrence: Occurrence): readonly Piece[] {
+  const { violation } = occurrence;
+  const { rule, effect, mismatch = effect?.differences } = violation;
+  if (mismatch === undefined || (effect === undefined && !ruleOf(violation).isOfData && rule !== 'overlapping-jobs'))
     return [];
   const left = effect?.left === undefined ? [] : allPairsIn(effect.left).filter(isStored);
   if (effect?.left !== undefined && left.length === 0) return [];
   const differences = (effect === undefined ? pairsIn(mismatch) : allPairsIn(effect.differences)).filter(isStored);
-  const own = new Set([...linesIn(mismatch), ...('left' in alarm ? alarm.left : []), ...shownByReads(alarm).flat()]);
+  const own = new Set([
+    ...linesIn(mismatch),
+    ...('left' in violation ? violation.left : []),
+    ...shownByReads(violation).flat(),
+  ]);
   const kinds = [
     ...left.map((pair) => ({ pair, kind: 'partial write' })),
-    ...differences.map((pair) => ({ pair, kind: kindOf(pair, sighting) })),
+    ...differences.map((pair) => ({ pair, kind: kindOf(pair, occurrence) })),
   ];
 
   const pieces = kinds.flatMap(({ pair, kind }) => {
@@ -107,25 +119,25 @@ function storedPieces(sighting: Sighting): readonly Piece[] {
     };
     // The request that writes last has gone by an old read. Its partner may be sound.
     const endpoint =
-      isRace(sighting) &&
+      isRace(occurrence) &&
       (kind === 'wrong column' || kind === 'duplicate row') &&
-      lastWriter(sighting, [{ table: fact.subject }]);
-    return endpoint ? { endpoint, ...piece } : atEach(sighting, piece);
+      lastWriter(occurrence, [{ table: fact.subject }]);
+    return endpoint ? { endpoint, ...piece } : atEach(occurrence, piece);
   });
 }
 
 const isWholeRow = (pair: LinePair): boolean =>
   pair.includes(undefined) && ['added', 'removed'].includes(factOf(pair).kind);
 
-function kindOf(pair: LinePair, sighting: Sighting): string {
+function kindOf(pair: LinePair, occurrence: Occurrence): string {
   const [fact, [, found]] = [factOf(pair), pair];
   if (!isWholeRow(pair))
-    return isRace(sighting) || pathsThatDiffer(...pair).some((path) => found?.fields.has(path))
+    return isRace(occurrence) || pathsThatDiffer(...pair).some((path) => found?.fields.has(path))
       ? 'wrong column'
       : 'missing change';
   if (isSent(fact)) return found === undefined ? 'missing call' : 'extra call';
   if ((fact.kind === 'added') !== (found !== undefined)) return 'missing row';
   const rows = [{ kind: 'extra', table: fact.subject, columns: [] }] as const;
-  if (!isRace(sighting)) return 'extra row';
-  return isDoubled(sighting, rows) ? 'duplicate row' : isOrphaned(sighting, rows) ? 'orphaned row' : 'extra row';
+  if (!isRace(occurrence)) return 'extra row';
+  return isDoubled(occurrence, rows) ? 'duplicate row' : isOrphaned(occurrence, rows) ? 'orphaned row' : 'extra row';
 }

@@ -1,6 +1,6 @@
 import type { Step } from '../cases/steps.ts';
-import { isAmong, keyOf, type Point } from '../instruments/trace/call.ts';
-import { deadlockIn, faultedLane, isRace, type Sighting } from './occurrence.ts';
+import { type Call, isAmong, keyOf } from '../instruments/trace/call.ts';
+import { deadlockIn, faultedLane, isRace, type Occurrence } from './occurrence.ts';
 import { conditionOf } from './traits.ts';
 import { harmfulFailureIn, writesAny, wrongRowsIn } from './wrong-rows.ts';
 
@@ -17,13 +17,13 @@ export interface Decisive {
 type Candidate = readonly [step: Step | undefined, remark: (step: Step) => string, isCheck?: true];
 
 /** The first is the place to change: the check that has lost a race, or the write outside the transaction. */
-export function decisiveCalls(sighting: Sighting): readonly Decisive[] {
-  const { alarm, steps } = sighting;
-  if (alarm.rule === 'unsorted-locks') {
-    const step = steps.find(({ call }) => call !== undefined && keyOf(call) === keyOf(alarm.lock))!;
+export function decisiveCalls(occurrence: Occurrence): readonly Decisive[] {
+  const { violation, steps } = occurrence;
+  if (violation.rule === 'unsorted-locks') {
+    const step = steps.find(({ call }) => call !== undefined && keyOf(call) === keyOf(violation.lock))!;
     return [{ step, remark: 'Each pass locks a further row here.', isCheck: false }];
   }
-  const candidates = isRace(sighting) ? ofRace(sighting) : ofFault(sighting);
+  const candidates = isRace(occurrence) ? ofRace(occurrence) : ofFault(occurrence);
   return candidates.flatMap(([step, remark, isCheck = false], place) =>
     step === undefined || candidates.findIndex(([other]) => other === step) < place
       ? []
@@ -31,47 +31,47 @@ export function decisiveCalls(sighting: Sighting): readonly Decisive[] {
   );
 }
 
-function aroundFault(sighting: Sighting) {
-  const { steps } = sighting;
+function aroundFault(occurrence: Occurrence) {
+  const { steps } = occurrence;
   const faultAt = Math.max(
     0,
     steps.findIndex(({ kind }) => kind === 'fault'),
   );
   const before = steps.slice(0, faultAt);
-  const faulted = before.findLast(({ call, lane }) => call !== undefined && lane === faultedLane(sighting));
+  const faulted = before.findLast(({ call, lane }) => call !== undefined && lane === faultedLane(occurrence));
   return { before, faulted, fault: steps[faultAt], after: steps.slice(faultAt) };
 }
 
 /** The tables that a call writes, without change logs and stamps. */
-function dataWrittenBy({ writes }: Point, { subject }: Sighting): readonly string[] {
+function dataWrittenBy({ writes }: Call, { subject }: Occurrence): readonly string[] {
   const { logs = [], stamps = [] } = subject?.noise ?? {};
   const data = writes.filter((table) => !isAmong(table, logs));
   return data.filter((table) => !stamps.some((one) => isAmong(one.table, [table])));
 }
 
 /** The write among these steps that has most to do with the damage. @param tables those of the check */
-function writeAmong(steps: readonly Step[], sighting: Sighting, tables: readonly string[] = []): Step | undefined {
-  const damage = wrongRowsIn(sighting);
+function writeAmong(steps: readonly Step[], occurrence: Occurrence, tables: readonly string[] = []): Step | undefined {
+  const damage = wrongRowsIn(occurrence);
   const writes = steps.filter(({ call }) => call?.kind === 'write' && !call.isEmpty);
   return (
     writes.find(({ call }) => writesAny(call!, damage)) ??
     // The row of a call to another service is named by its shape.
     writes.find(({ call }) => damage.some(({ table }) => table === call!.shape)) ??
     writes.findLast(({ call }) => call!.writes.some((table) => isAmong(table, tables))) ??
-    writes.find(({ call }) => dataWrittenBy(call!, sighting).length > 0) ??
+    writes.find(({ call }) => dataWrittenBy(call!, occurrence).length > 0) ??
     writes[0]
   );
 }
 
-function ofRace(sighting: Sighting): readonly Candidate[] {
-  const { steps } = sighting;
-  const { faulted, after } = aroundFault(sighting);
-  const damage = wrongRowsIn(sighting);
-  const failed = harmfulFailureIn(sighting);
+function ofRace(occurrence: Occurrence): readonly Candidate[] {
+  const { steps } = occurrence;
+  const { faulted, after } = aroundFault(occurrence);
+  const damage = wrongRowsIn(occurrence);
+  const failed = harmfulFailureIn(occurrence);
   const lastWrite = steps.findLast(({ call }) => call?.isDurable && writesAny(call, damage));
-  const suspect = (failed ?? lastWrite)?.lane ?? faultedLane(sighting);
+  const suspect = (failed ?? lastWrite)?.lane ?? faultedLane(occurrence);
   // After the release both requests run, so the trace may have their last writes in either order.
-  const check = checkIn(sighting, suspect) ?? (failed ? undefined : checkIn(sighting, 1 - suspect));
+  const check = checkIn(occurrence, suspect) ?? (failed ? undefined : checkIn(occurrence, 1 - suspect));
   const loser = check?.lane ?? suspect;
   const tables = (check ?? faulted)?.call?.touches;
   const isOfLoser = ({ lane }: Step): boolean => lane === loser;
@@ -79,12 +79,12 @@ function ofRace(sighting: Sighting): readonly Candidate[] {
   const other = (step: Step): string => LETTERS[1 - step.lane]!;
   const writes = (step: Step): string => `${own(step)} writes here.`;
   return [
-    ...deadlockIn(sighting).map(
+    ...deadlockIn(occurrence).map(
       (one): Candidate => [one, (step) => `${own(step)} waits here for a lock of ${other(step)}.`],
     ),
     [check, (step) => `${own(step)} reads here, before ${other(step)} has written.`, true],
     [failed, (step) => `${own(step)} fails here.`],
-    [failed ? undefined : writeAmong(after.filter(isOfLoser), sighting, tables), writes],
+    [failed ? undefined : writeAmong(after.filter(isOfLoser), occurrence, tables), writes],
     [check ? undefined : faulted, (step) => `${own(step)} pauses after this call, while ${other(step)} runs.`],
     [
       after.find(
@@ -95,7 +95,7 @@ function ofRace(sighting: Sighting): readonly Candidate[] {
     [
       writeAmong(
         steps.filter((step) => !isOfLoser(step)),
-        sighting,
+        occurrence,
         tables,
       ),
       writes,
@@ -104,8 +104,8 @@ function ofRace(sighting: Sighting): readonly Candidate[] {
 }
 
 /** The read on which the loser of a race has acted, although the other request was about to change its result. */
-function checkIn(sighting: Sighting, loser: number): Step | undefined {
-  const { steps, alarm } = sighting;
+function checkIn(occurrence: Occurrence, loser: number): Step | undefined {
+  const { steps, violation } = occurrence;
   const commits = steps.filter(({ lane, call }) => lane !== loser && call?.isDurable);
   const isOvertaken = (step: Step, table: string): boolean =>
     commits.some((commit) => steps.indexOf(commit) > steps.indexOf(step) && isAmong(table, commit.call!.writes));
@@ -114,14 +114,14 @@ function checkIn(sighting: Sighting, loser: number): Step | undefined {
   const locked = own.flatMap(({ call }) => (/ for (no key )?update\b/.test(call!.shape) ? call!.touches : []));
   const reads = own.filter(({ call }) => !isAmong(call!.touches[0] ?? '', locked));
   const likeliestFirst = [
-    harmfulFailureIn(sighting)?.call?.writes ?? [],
-    alarm.rule === 'both-accepted' ? conditionOf(sighting, loser).slice(0, 1) : [],
-    wrongRowsIn(sighting).map(({ table }) => table),
-    commits.flatMap(({ call }) => dataWrittenBy(call!, sighting)),
+    harmfulFailureIn(occurrence)?.call?.writes ?? [],
+    violation.rule === 'both-accepted' ? conditionOf(occurrence, loser).slice(0, 1) : [],
+    wrongRowsIn(occurrence).map(({ table }) => table),
+    commits.flatMap(({ call }) => dataWrittenBy(call!, occurrence)),
   ];
   // A save overwrites a row with the values that it has fetched, and a test for existence fetches none.
   const overwritten =
-    alarm.rule === 'both-accepted' ? [] : wrongRowsIn(sighting).filter(({ kind }) => kind === 'changed');
+    violation.rule === 'both-accepted' ? [] : wrongRowsIn(occurrence).filter(({ kind }) => kind === 'changed');
   const isSourceOfSave = ({ call }: Step): boolean =>
     overwritten.some(({ table }) => isAmong(table, call!.touches)) && !call!.shape.startsWith('select ? ');
   for (const tables of likeliestFirst) {
@@ -136,21 +136,21 @@ function checkIn(sighting: Sighting, loser: number): Step | undefined {
   return undefined;
 }
 
-function ofFault(sighting: Sighting): readonly Candidate[] {
-  const { alarm, steps, requests } = sighting;
-  const { before, faulted, fault, after } = aroundFault(sighting);
+function ofFault(occurrence: Occurrence): readonly Candidate[] {
+  const { violation, steps, requests } = occurrence;
+  const { before, faulted, fault, after } = aroundFault(occurrence);
   // Some applications begin each request with CREATE TABLE IF NOT EXISTS.
   const commits = before.filter(
     ({ call }) => call?.isDurable && (requests === undefined || !/^create /.test(call.shape)),
   );
   const earlier = commits.filter((step) => step !== faulted);
-  const left = 'left' in alarm ? alarm.left.map(({ fact }) => ({ table: fact.subject })) : [];
+  const left = 'left' in violation ? violation.left.map(({ fact }) => ({ table: fact.subject })) : [];
   const commit =
-    commits.findLast(({ call }) => writesAny(call!, left) && dataWrittenBy(call!, sighting).length > 0) ??
-    earlier.findLast(({ call }) => dataWrittenBy(call!, sighting).length > 0);
-  const stays = commit && writeOf(commit, sighting);
+    commits.findLast(({ call }) => writesAny(call!, left) && dataWrittenBy(call!, occurrence).length > 0) ??
+    earlier.findLast(({ call }) => dataWrittenBy(call!, occurrence).length > 0);
+  const stays = commit && writeOf(commit, occurrence);
   const code = steps.find(({ reply }) => reply)?.reply?.code;
-  const end = sighting.requests?.[0]?.lacksResponse
+  const end = occurrence.requests?.[0]?.lacksResponse
     ? `the call ${code === 200 ? 'returns' : 'fails'}`
     : `the client gets ${code || 'no response'}`;
   const response = code === undefined ? '' : `, and ${end}`;
@@ -160,14 +160,14 @@ function ofFault(sighting: Sighting): readonly Candidate[] {
   const staysFirst = left.length > 0 && (isOutside(stays) || !isOutside(faulted) || commit === faulted);
   return [
     ...(staysFirst && stays !== faulted ? [ofStays, ofFaulted] : [ofFaulted, ofStays]),
-    [writeAmong(after, sighting, faulted?.call?.touches), () => 'This write follows.'],
+    [writeAmong(after, occurrence, faulted?.call?.touches), () => 'This write follows.'],
   ];
 }
 
 /** One line often commits for every request, whereas the last write of its transaction has a line of its own. */
-function writeOf(durable: Step, sighting: Sighting): Step {
-  const { steps } = sighting;
-  const tables = dataWrittenBy(durable.call!, sighting);
+function writeOf(durable: Step, occurrence: Occurrence): Step {
+  const { steps } = occurrence;
+  const tables = dataWrittenBy(durable.call!, occurrence);
   const isOwn = ({ call }: Step): boolean => call?.kind === 'write' && call.writes.some((one) => tables.includes(one));
   return steps.slice(0, steps.indexOf(durable) + 1).findLast(isOwn) ?? durable;
 }

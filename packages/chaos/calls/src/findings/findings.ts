@@ -1,7 +1,7 @@
 import { type CaseFinding, caseEvents, consequences, joinedDamage, joinedPairings, lackingDamage } from '@qflow/core';
 import type { Attempt } from '../cases/case.ts';
 import { condensed } from '../cases/steps.ts';
-import { type Alarm, causeOf } from '../cases/violation.ts';
+import { causeOf, type Violation } from '../cases/violation.ts';
 import type { Instruments } from '../instruments/harness/instruments.ts';
 import { WAITS } from '../instruments/trace/waits.ts';
 import { groupOf } from './cause.ts';
@@ -11,7 +11,7 @@ import { decisiveCalls } from './decisive-calls.ts';
 import { diagnose, excuseOf, summaryOf, withoutNoise } from './diagnosis.ts';
 import { idOf } from './identity.ts';
 import { type Located, Locator } from './locator.ts';
-import { isRace, pairingOf, type Sighting } from './occurrence.ts';
+import { isRace, type Occurrence, pairingOf } from './occurrence.ts';
 import { isFailure, isFinding } from './policy.ts';
 import { ruleOf } from './rules/catalogue.ts';
 import { differencesIn } from './wording.ts';
@@ -24,13 +24,17 @@ const STATUSES = ['new', 'warning', 'accepted'];
 
 const distinct = (texts: readonly string[]): string[] => [...new Set(texts)];
 
-export const sightingOf = (one: Omit<Sighting, 'alarm' | 'steps'>, { steps }: Attempt, alarm: Alarm): Sighting => ({
+export const occurrenceOf = (
+  one: Omit<Occurrence, 'violation' | 'steps'>,
+  { steps }: Attempt,
+  violation: Violation,
+): Occurrence => ({
   ...one,
   steps,
-  alarm,
+  violation,
 });
 
-export type FindingsById = Map<string, { readonly sighting: Sighting; readonly finding: RecordedFinding }>;
+export type FindingsById = Map<string, { readonly occurrence: Occurrence; readonly finding: RecordedFinding }>;
 
 /** Other workers add to these too. */
 interface Shared {
@@ -43,8 +47,8 @@ export class Findings {
   readonly #context: Context;
   readonly #locator: Locator;
   readonly #all: FindingsById;
-  /** The sightings that this worker can still locate, by their ids. */
-  readonly #unlocated = new Map<string, Sighting>();
+  /** The occurrences that this worker can still locate, by their ids. */
+  readonly #unlocated = new Map<string, Occurrence>();
 
   constructor(context: Context, { findings, located }: Shared) {
     this.#all = findings;
@@ -52,37 +56,42 @@ export class Findings {
     this.#locator = new Locator(context, located);
   }
 
-  /** The attempt without the alarms that are no findings. */
-  async screen(one: Omit<Sighting, 'alarm' | 'steps'>, attempt: Attempt | null): Promise<Attempt | null> {
+  /** The attempt without the violations that are no findings. */
+  async screen(one: Omit<Occurrence, 'violation' | 'steps'>, attempt: Attempt | null): Promise<Attempt | null> {
     if (attempt === null) return null;
-    const alarms: Alarm[] = [];
-    for (const alarm of attempt.alarms.filter(isFinding)) {
-      const sighting = sightingOf(one, attempt, alarm);
-      if (alarm.rule === 'unsorted-locks' && (await this.#locator.sortsBefore(sighting))) continue;
-      const place = isFailure(alarm) ? await this.#locator.switchForTestsIn(withoutNoise(sighting)) : undefined;
-      if (place === undefined) alarms.push(alarm);
+    const violations: Violation[] = [];
+    for (const violation of attempt.violations.filter(isFinding)) {
+      const occurrence = occurrenceOf(one, attempt, violation);
+      if (violation.rule === 'unsorted-locks' && (await this.#locator.sortsBefore(occurrence))) continue;
+      const place = isFailure(violation) ? await this.#locator.switchForTestsIn(withoutNoise(occurrence)) : undefined;
+      if (place === undefined) violations.push(violation);
       else this.#context.log.leaveOut(`the work that ${place.file}:${place.line} starts`, ONLY_IN_TESTS);
     }
-    return { ...attempt, alarms };
+    return { ...attempt, violations };
   }
 
   /** Whether a finding has all its damage already. */
-  has(sighting: Sighting): boolean {
-    const known = this.#all.get(idOf(sighting))?.finding;
-    return known !== undefined && lackingDamage(damageOf(sighting), known.damage!).length === 0;
+  has(occurrence: Occurrence): boolean {
+    const known = this.#all.get(idOf(occurrence))?.finding;
+    return known !== undefined && lackingDamage(damageOf(occurrence), known.damage!).length === 0;
   }
 
   /** Whether an unexpired entry covers it. An update of the file has to confirm all that it writes. */
-  isInBaseline(sighting: Sighting): boolean {
+  isInBaseline(occurrence: Occurrence): boolean {
     const { baseline, statusOf } = this.#context.run;
-    return baseline?.isUpdated === false && statusOf?.({ ...forGate(sighting), id: idOf(sighting) }) === 'accepted';
+    return baseline?.isUpdated === false && statusOf?.({ ...forGate(occurrence), id: idOf(occurrence) }) === 'accepted';
   }
 
   /** Tells whether this case alone would fail the run. @param attempt has just ended, and began at `time` */
-  add(sighting: Sighting, attempt: Attempt & { readonly time: number }, caseId: string, endpoint?: string): boolean {
+  add(
+    occurrence: Occurrence,
+    attempt: Attempt & { readonly time: number },
+    caseId: string,
+    endpoint?: string,
+  ): boolean {
     const { run } = this.#context;
-    const first = this.#all.get(idOf(sighting));
-    const own = { ...this.#described(sighting, attempt), cases: [caseId] };
+    const first = this.#all.get(idOf(occurrence));
+    const own = { ...this.#described(occurrence, attempt), cases: [caseId] };
     const statusOf = (one: RecordedFinding) => run.statusOf?.(one) ?? (one.onlyWarns ? 'warning' : 'new');
     const status = statusOf(own);
     // The steps and `again` have to show the damage that is new.
@@ -91,9 +100,9 @@ export class Findings {
     const isShown = first === undefined || rankOf(own) < rankOf(first.finding);
     if (isShown && endpoint !== undefined && status !== 'accepted')
       run.tell?.(`${status === 'new' ? 'Found' : 'Warning'}: ${own.title} (--case ${caseId})`, 'detail');
-    if (isShown) this.#unlocated.set(own.id, sighting);
-    const writers = (sighting.requests ?? []).flatMap(({ name, isNoEndpoint }) => (isNoEndpoint ? [] : name));
-    this.#record(isShown ? sighting : first.sighting, {
+    if (isShown) this.#unlocated.set(own.id, occurrence);
+    const writers = (occurrence.requests ?? []).flatMap(({ name, isNoEndpoint }) => (isNoEndpoint ? [] : name));
+    this.#record(isShown ? occurrence : first.occurrence, {
       ...(isShown ? joined(own, first?.finding) : joined(first.finding, own)),
       ...(endpoint !== undefined && {
         endpoints: distinct([...(first?.finding.endpoints ?? []), endpoint, ...writers.sort()]),
@@ -105,27 +114,29 @@ export class Findings {
   /** Adds the places in the code. Its errors change data, so it comes after the last case. */
   async locate(): Promise<void> {
     const { cluster, signal } = this.#context.run;
-    const isShown = (id: string, sighting: Sighting): boolean => this.#all.get(id)!.sighting === sighting;
-    const fresh = [...this.#unlocated].flatMap(([id, sighting]) => (isShown(id, sighting) ? this.#all.get(id)! : []));
+    const isShown = (id: string, occurrence: Occurrence): boolean => this.#all.get(id)!.occurrence === occurrence;
+    const fresh = [...this.#unlocated].flatMap(([id, occurrence]) =>
+      isShown(id, occurrence) ? this.#all.get(id)! : [],
+    );
     this.#unlocated.clear();
     if (fresh.length === 0 || cluster.logs === undefined) return;
-    for (const { sighting, finding } of fresh) {
-      const { rule } = sighting.alarm;
-      const hasOwnError = rule === 'crash' || (isRace(sighting) && rule === 'error-in-race');
+    for (const { occurrence, finding } of fresh) {
+      const { rule } = occurrence.violation;
+      const hasOwnError = rule === 'crash' || (isRace(occurrence) && rule === 'error-in-race');
       try {
         const thrown = hasOwnError ? await this.#locator.errorBetween(finding.time, finding.until) : undefined;
         // The error of a failed call is thrown in the driver's wrapper, and the call has a better place.
-        const isOfCall = sighting.steps.some(({ call }) => call?.outcome === 'error' || call?.outcome === 'broken');
+        const isOfCall = occurrence.steps.some(({ call }) => call?.outcome === 'error' || call?.outcome === 'broken');
         const places = [
           ...(isOfCall ? [] : (thrown?.places ?? [])),
-          ...(await this.#locator.placesOf(withoutNoise(sighting))),
+          ...(await this.#locator.placesOf(withoutNoise(occurrence))),
         ];
         const summary = `${finding.summary}${thrown?.error && rule !== 'crash' && !isOfCall ? `, and the log has an uncaught ${thrown.error}` : ''}`;
         // Another worker may have added cases meanwhile.
         const { finding: latest } = this.#all.get(finding.id)!;
-        const { group: _, ...placed } = { ...latest, ...diagnose(sighting, thrown?.error), summary, places };
-        const group = groupOf(sighting, placed);
-        if (isShown(finding.id, sighting)) this.#record(sighting, { ...placed, ...(group && { group }) });
+        const { group: _, ...placed } = { ...latest, ...diagnose(occurrence, thrown?.error), summary, places };
+        const group = groupOf(occurrence, placed);
+        if (isShown(finding.id, occurrence)) this.#record(occurrence, { ...placed, ...(group && { group }) });
       } catch {
         // The finding stands without a place.
         signal.throwIfAborted();
@@ -134,28 +145,28 @@ export class Findings {
     await this.#locator.untilLogged();
   }
 
-  #described(sighting: Sighting, attempt: Attempt & { readonly time: number }): RecordedFinding {
+  #described(occurrence: Occurrence, attempt: Attempt & { readonly time: number }): RecordedFinding {
     const { event, lanes, steps, time, statuses } = attempt;
-    const { alarm } = sighting;
+    const { violation } = occurrence;
     const { deployment } = this.#context.run;
-    const shown = alarm.rule === 'unrepeated' ? alarm.failure : alarm;
-    const excuse = excuseOf(sighting);
-    const told = withoutNoise(sighting);
-    const meaning = { ...diagnose(sighting), ...forGate(sighting) };
-    const group = groupOf(sighting, meaning);
-    const senders = [...(sighting.subject?.scenario.entries ?? []), ...(sighting.requests ?? [])];
+    const shown = violation.rule === 'unrepeated' ? violation.failure : violation;
+    const excuse = excuseOf(occurrence);
+    const told = withoutNoise(occurrence);
+    const meaning = { ...diagnose(occurrence), ...forGate(occurrence) };
+    const group = groupOf(occurrence, meaning);
+    const senders = [...(occurrence.subject?.scenario.entries ?? []), ...(occurrence.requests ?? [])];
     const hasResponses = senders.some(({ lacksResponse }) => !lacksResponse);
     const tests = distinct(senders.flatMap(({ test }) => test || []));
     return {
       type: 'finding',
-      id: idOf(sighting),
+      id: idOf(occurrence),
       ...meaning,
       ...(group && { group }),
-      cause: causeOf(alarm),
+      cause: causeOf(violation),
       cases: [],
       ...(tests.length > 0 && { tests }),
       ...(deployment && { deployment }),
-      summary: `${event}: ${summaryOf(sighting)}`,
+      summary: `${event}: ${summaryOf(occurrence)}`,
       ...(excuse !== undefined && { excuse }),
       lanes,
       steps: condensed(
@@ -163,25 +174,25 @@ export class Findings {
         decisiveCalls(told).map(({ step }) => step),
       ),
       comparedWith: shown.comparedWith ?? '',
-      differences: differencesIn(told.alarm),
+      differences: differencesIn(told.violation),
       ...(statuses && hasResponses && { outcomes: outcomesOf(statuses, shown.comparedWith) }),
-      check: ruleOf(alarm).check,
+      check: ruleOf(violation).check,
       time,
       until: this.#context.run.cluster.clock.nowNs() + WAITS.log.ms * 1e6,
       ...(shown.rule === 'crash' && { exit: shown.exit }),
     };
   }
 
-  #record(sighting: Sighting, finding: RecordedFinding): void {
-    this.#all.set(finding.id, { sighting, finding });
+  #record(occurrence: Occurrence, finding: RecordedFinding): void {
+    this.#all.set(finding.id, { occurrence, finding });
     this.#context.log.record(caseEvents.finding, finding);
   }
 }
 
-function forGate(sighting: Sighting): Partial<CaseFinding> {
-  const damage = damageOf(sighting);
-  const pairing = pairingOf(sighting);
-  return { damage, onlyWarns: !isFailure(sighting.alarm), ...(pairing && { seenIn: [{ ...pairing, damage }] }) };
+function forGate(occurrence: Occurrence): Partial<CaseFinding> {
+  const damage = damageOf(occurrence);
+  const pairing = pairingOf(occurrence);
+  return { damage, onlyWarns: !isFailure(occurrence.violation), ...(pairing && { seenIn: [{ ...pairing, damage }] }) };
 }
 
 /** The sound run that a race is compared with, and then the race. */

@@ -7,7 +7,7 @@ import { isSent } from '../instruments/effects/roles.ts';
 import { isAmong } from '../instruments/trace/call.ts';
 import { isTurn } from '../instruments/trace/unscheduled.ts';
 import { decisiveCalls } from './decisive-calls.ts';
-import type { Sighting } from './occurrence.ts';
+import type { Occurrence } from './occurrence.ts';
 import { harmfulFailureIn, isDoubled, isOrphaned, writesAny, wrongRowsIn } from './wrong-rows.ts';
 
 // The fixes that several rules share. A function gives none where its fix does not fit.
@@ -25,11 +25,11 @@ export const LOCK_THE_ROW =
   'Lock the row before reading it (SELECT … FOR UPDATE), or change it in one statement and act on the number of rows affected.';
 
 /** The service of each durable call of the request itself. No transaction spans two services. */
-export const servicesWrittenIn = ({ requests = [] }: Sighting): readonly string[] =>
+export const servicesWrittenIn = ({ requests = [] }: Occurrence): readonly string[] =>
   (requests[0]?.calls ?? []).flatMap(({ isDurable, isOfJob, dependency }) => (isDurable && !isOfJob ? dependency : []));
 
 /** Where only calls to other services differ. */
-export function fixOfCalls({ alarm: { mismatch } }: Sighting): Fix | undefined {
+export function fixOfCalls({ violation: { mismatch } }: Occurrence): Fix | undefined {
   const lines = storedIn(linesIn(mismatch!));
   if (lines.length === 0 || !lines.every(({ fact }) => isSent(fact))) return undefined;
   return {
@@ -38,7 +38,7 @@ export function fixOfCalls({ alarm: { mismatch } }: Sighting): Fix | undefined {
 }
 
 /** Where the request responds first, and then commits its own transaction. */
-export function fixOfLateCommit({ point, requests = [], steps }: Sighting): Fix | undefined {
+export function fixOfLateCommit({ point, requests = [], steps }: Occurrence): Fix | undefined {
   if (point?.kind !== 'commit') return undefined;
   const hasWrittenEarly = requests[0]?.calls.some(
     ({ kind, isOfJob, isInTransaction, writes }) =>
@@ -53,8 +53,8 @@ export function fixOfLateCommit({ point, requests = [], steps }: Sighting): Fix 
 }
 
 /** No error path releases a lock after a kill or a lost connection. */
-export function fixOfLastingKey({ alarm, requests = [] }: Sighting): Fix | undefined {
-  const { mismatch = { missing: [], extra: [] } } = alarm;
+export function fixOfLastingKey({ violation, requests = [] }: Occurrence): Fix | undefined {
+  const { mismatch = { missing: [], extra: [] } } = violation;
   const isTakenAndReleased = (key: string): boolean =>
     (requests[0]?.calls ?? []).filter(({ kind, writes }) => kind === 'write' && writes.includes(key)).length > 1;
   const hasLock = allPairsIn({ minor: [], ...mismatch }).some(([, found]) => {
@@ -69,10 +69,10 @@ export function fixOfLastingKey({ alarm, requests = [] }: Sighting): Fix | undef
 }
 
 /** The usual fix of a race locks a row, which takes SQL and a row that exists. */
-export function fixOfRace(sighting: Sighting): Fix {
-  const { point, alarm } = sighting;
-  const damage = wrongRowsIn(sighting);
-  const calls = decisiveCalls(sighting).map(({ step }) => step.call!);
+export function fixOfRace(occurrence: Occurrence): Fix {
+  const { point, violation } = occurrence;
+  const damage = wrongRowsIn(occurrence);
+  const calls = decisiveCalls(occurrence).map(({ step }) => step.call!);
   const { protocol } = calls.find(({ kind }) => kind === 'write') ?? calls[0] ?? point ?? {};
   const traits = protocol && traitsOf(protocol);
   if (protocol && isTurn({ protocol }))
@@ -83,26 +83,26 @@ export function fixOfRace(sighting: Sighting): Fix {
     };
   if (traits?.effect === 'sends')
     return { cure: 'Claim the work with a conditional write before this call, or send an idempotency key with it.' };
-  if (isOrphaned(sighting))
+  if (isOrphaned(occurrence))
     return {
       cure: traits?.storesDocuments
         ? 'Write to the parent in the transaction that adds its child, so that the two requests conflict.'
         : 'Add a foreign key, so that the database refuses or deletes a row whose parent is gone.',
     };
-  if (sighting.steps.some(({ call }) => call?.isOfJob && writesAny(call, damage)) && !isDoubled(sighting))
+  if (occurrence.steps.some(({ call }) => call?.isOfJob && writesAny(call, damage)) && !isDoubled(occurrence))
     return {
       cure: 'A job and a request may both change this row. Put the expected state into the condition of each write, and act on the number of rows affected.',
     };
   const isOfNewRows = damage.length > 0 && damage.every(({ kind }) => kind === 'extra' || kind === 'wrong');
-  if (harmfulFailureIn(sighting)?.call?.error === 'duplicate')
+  if (harmfulFailureIn(occurrence)?.call?.error === 'duplicate')
     return {
       cure: 'A unique constraint has refused one request after its first writes. Catch that error, and go on with the row that exists.',
     };
-  if (isOfNewRows && mayBeUnique(sighting))
+  if (isOfNewRows && mayBeUnique(occurrence))
     return {
       cure: traits?.storesDocuments
         ? 'Neither request sees the new document of the other. Add a unique index, and handle its conflict.'
-        : `Neither request sees the new row of the other. Add a unique constraint and ${alarm.rule === 'both-accepted' ? 'refuse on' : 'handle'} its conflict, or use SERIALIZABLE.`,
+        : `Neither request sees the new row of the other. Add a unique constraint and ${violation.rule === 'both-accepted' ? 'refuse on' : 'handle'} its conflict, or use SERIALIZABLE.`,
     };
   if (traits?.storesDocuments)
     return {
@@ -121,9 +121,9 @@ export function fixOfRace(sighting: Sighting): Fix {
  * A unique constraint fits a row that the request has looked for, or that its repeat leaves alone. Rows with an amount may be many,
  * as refunds are, unless the request has looked for a text of theirs, such as a reference.
  */
-function mayBeUnique(sighting: Sighting): boolean {
-  const { alarm, steps } = sighting;
-  const added = pairsIn(alarm.mismatch!).flatMap(([expected, found]) =>
+function mayBeUnique(occurrence: Occurrence): boolean {
+  const { violation, steps } = occurrence;
+  const added = pairsIn(violation.mismatch!).flatMap(([expected, found]) =>
     !expected && found?.fact.kind === 'added' ? found.fact : [],
   );
   const hasAmount = added.some(({ fields }) => [...fields.keys()].some(isNamedAmount));
@@ -136,7 +136,7 @@ function mayBeUnique(sighting: Sighting): boolean {
     const queries = steps.flatMap(({ call }) => (call?.kind === 'read' && isAmong(subject, call.touches) ? call : []));
     // A limit on a count allows several rows.
     if (queries.some(({ shape }) => /\b(count|sum|max) ?\(/.test(shape))) return false;
-    const isLeftAlone = alarm.rule === 'no-serial-order' && queries.length > 0 && isDoubled(sighting);
+    const isLeftAlone = violation.rule === 'no-serial-order' && queries.length > 0 && isDoubled(occurrence);
     if (!hasAmount) return conditions.length > 0 || isLeftAlone;
     const words = conditions.join(' ').toLowerCase().split(/\W+/);
     const isText = (column: string, value: string): boolean =>

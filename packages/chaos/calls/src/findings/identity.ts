@@ -1,9 +1,12 @@
 import { findingId } from '@qflow/core';
-import type { Sighting } from './occurrence.ts';
+import type { Occurrence } from './occurrence.ts';
 import { ruleOf } from './rules/catalogue.ts';
 import { traitsOfRows } from './traits.ts';
 
-export function idOf(sighting: Sighting): string {
-  const rule = ruleOf(sighting.alarm);
-  return findingId(rule.check, [sighting.alarm.rule, ...(rule.traits?.(sighting, idOf) ?? traitsOfRows(sighting))]);
+export function idOf(occurrence: Occurrence): string {
+  const rule = ruleOf(occurrence.violation);
+  return findingId(rule.check, [
+    occurrence.violation.rule,
+    ...(rule.traits?.(occurrence, idOf) ?? traitsOfRows(occurrence)),
+  ]);
 }

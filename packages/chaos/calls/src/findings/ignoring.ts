@@ -16,7 +16,7 @@ import type { Line } from '../instruments/effects/masks.ts';
 import { isNamedAmount, isNamedNote, spellingOf, tableOf } from '../instruments/effects/names.ts';
 import { isSent, isWrittenBy } from '../instruments/effects/roles.ts';
 import { isAmong } from '../instruments/trace/call.ts';
-import { isRace, type Sighting } from './occurrence.ts';
+import { isRace, type Occurrence } from './occurrence.ts';
 
 // The lines of the configuration that move a difference between failure and note.
 
@@ -54,32 +54,32 @@ export const adviceToCompare = (excuse: Excuse, mismatch: Mismatch): string =>
   `Only a note, since ${excuses[excuse]}. To fail on it, add under "target": compare: ${listOf(mismatch)}`;
 
 /** For a failure that no read shows, and that the calls cannot tell from a log, a lease or a refund. */
-export function adviceToIgnore(sighting: Sighting): string | undefined {
-  const { alarm, subject } = sighting;
-  const { mismatch } = alarm;
-  if (mismatch === undefined || alarm.rule === 'both-accepted' || brokenReadIn(alarm)) return undefined;
-  if (alarm.rule === 'half-done' && alarm.payment) return undefined;
+export function adviceToIgnore(occurrence: Occurrence): string | undefined {
+  const { violation, subject } = occurrence;
+  const { mismatch } = violation;
+  if (mismatch === undefined || violation.rule === 'both-accepted' || brokenReadIn(violation)) return undefined;
+  if (violation.rule === 'half-done' && violation.payment) return undefined;
   const unsent = subject?.allReads?.flatMap(({ touches = [] }) => touches) ?? [];
   const mayShow = (line: Line): boolean => isRead(line) || isAmong(line.fact.subject, unsent);
-  const ways = alarm.rule === 'half-done' ? [mismatch, { missing: [], extra: alarm.left }] : [mismatch];
+  const ways = violation.rule === 'half-done' ? [mismatch, { missing: [], extra: violation.left }] : [mismatch];
   const unread = ways.filter((one) => linesIn(one).length > 0 && !linesIn(one).some(mayShow));
   const advice = (condition: string, fits: (pairs: readonly LinePair[]) => boolean): string | undefined => {
     const fitting = unread.find((one) => fits(pairsIn(one)));
     return fitting && `If ${condition}, add under "target": ignore: ${listOf(fitting)}`;
   };
-  const { effect } = (alarm.rule === 'stuck-retry' && alarm.leftover) || alarm;
+  const { effect } = (violation.rule === 'stuck-retry' && violation.leftover) || violation;
   const mayBeLeased =
-    !isRace(sighting) && (effect ? allPairsIn(effect.differences) : pairsIn(mismatch)).some(keepsTime);
+    !isRace(occurrence) && (effect ? allPairsIn(effect.differences) : pairsIn(mismatch)).some(keepsTime);
   return (
     advice('this call changes nothing that matters, as a search does', (pairs) => pairs.map(factOf).every(isSent)) ??
     // The work that waits for a lease is missing too.
     advice('this is a lease that expires', (pairs) => mayBeLeased && !pairs.some(hasWrongNumber)) ??
-    advice('this is only a log', (pairs) => pairs.every((pair) => mayBeLog(pair, sighting)))
+    advice('this is only a log', (pairs) => pairs.every((pair) => mayBeLog(pair, occurrence)))
   );
 }
 
 /** A new row without an amount, in a table that the requests never query or edit, and beside their other data. */
-function mayBeLog(pair: LinePair, { requests = [], subject }: Sighting): boolean {
+function mayBeLog(pair: LinePair, { requests = [], subject }: Occurrence): boolean {
   const fact = factOf(pair);
   const calls = requests.flatMap((one) => one.calls);
   return (

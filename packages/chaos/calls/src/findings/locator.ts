@@ -8,10 +8,10 @@ import { type Stack, stacksIn } from '../instruments/code/stacks.ts';
 import { injectedAmong, stacksFileOf, watchStacks } from '../instruments/code/stacks-file.ts';
 import { frameOfComment } from '../instruments/code/tags.ts';
 import type { Instruments } from '../instruments/harness/instruments.ts';
-import { hasData, isSame, keyOf, type Point } from '../instruments/trace/call.ts';
+import { type Call, hasData, isSame, keyOf } from '../instruments/trace/call.ts';
 import { WAITS } from '../instruments/trace/waits.ts';
 import { decisiveCalls } from './decisive-calls.ts';
-import { isRace, requestIn, type Sighting } from './occurrence.ts';
+import { isRace, type Occurrence, requestIn } from './occurrence.ts';
 import { writesAny, wrongRowsIn } from './wrong-rows.ts';
 
 const MOST_CALLERS = 4;
@@ -55,12 +55,12 @@ export class Locator {
     return { error: stack?.error, places: await this.#placeOf(stack?.frames ?? [], remark) };
   }
 
-  async placesOf(sighting: Sighting): Promise<readonly CodePlace[]> {
+  async placesOf(occurrence: Occurrence): Promise<readonly CodePlace[]> {
     const places: CodePlace[] = [];
-    for (const { step, remark, isCheck } of decisiveCalls(sighting)) {
+    for (const { step, remark, isCheck } of decisiveCalls(occurrence)) {
       const { shape, comment } = step.call!;
       const tagged = frameOfComment(comment);
-      const logged = tagged?.line === undefined ? await this.#framesOf(sighting, step) : [];
+      const logged = tagged?.line === undefined ? await this.#framesOf(occurrence, step) : [];
       const ofTags = tagged === undefined ? [] : await (await this.#files()).own([tagged]);
       for (const place of await this.#placeOf(logged.length > 0 ? logged : ofTags, remark))
         places.push({ ...place, call: shape, ...(isCheck && { isCheck }) });
@@ -73,22 +73,22 @@ export class Locator {
   }
 
   /** The line that leads to the failed call of a test's request, or to all its damage, in a branch that only tests take. */
-  async switchForTestsIn(sighting: Sighting): Promise<Frame | undefined> {
-    if (!sighting.requests?.[0]?.test) return undefined;
-    const calls = decisiveCalls(sighting).map(({ step }) => step);
+  async switchForTestsIn(occurrence: Occurrence): Promise<Frame | undefined> {
+    if (!occurrence.requests?.[0]?.test) return undefined;
+    const calls = decisiveCalls(occurrence).map(({ step }) => step);
     const step = calls.find(({ call }) =>
-      isRace(sighting) ? call!.kind === 'write' : sighting.point && isSame(call!, sighting.point),
+      isRace(occurrence) ? call!.kind === 'write' : occurrence.point && isSame(call!, occurrence.point),
     );
-    const found = step && this.#callOf(sighting, step);
+    const found = step && this.#callOf(occurrence, step);
     if (found === undefined || !(await (await this.#files()).hasSwitchForTests())) return undefined;
-    const switchOf = async (call: Point) =>
+    const switchOf = async (call: Call) =>
       (await this.#files()).switchForTestsAmong(await this.#probe(found.request, call));
     let place = await switchOf(found.call);
-    if (place !== undefined || isRace(sighting)) return place;
+    if (place !== undefined || isRace(occurrence)) return place;
 
     // A kill before such a branch loses its writes too.
     const later = found.calls.slice(found.calls.indexOf(found.call));
-    const damage = wrongRowsIn(sighting);
+    const damage = wrongRowsIn(occurrence);
     for (const lost of later.filter((call) => call.kind === 'write' && writesAny(call, damage))) {
       place = await switchOf(lost);
       if (place === undefined) break;
@@ -97,9 +97,9 @@ export class Locator {
   }
 
   /** Whether the code sorts anything on its way to the decisive call. */
-  async sortsBefore(sighting: Sighting): Promise<boolean> {
-    const [first] = decisiveCalls(sighting);
-    const found = first && this.#callOf(sighting, first.step);
+  async sortsBefore(occurrence: Occurrence): Promise<boolean> {
+    const [first] = decisiveCalls(occurrence);
+    const found = first && this.#callOf(occurrence, first.step);
     return found !== undefined && (await this.#files()).hasSortAmong(await this.#probe(found.request, found.call));
   }
 
@@ -110,28 +110,28 @@ export class Locator {
   }
 
   /** The call of a step among those that its request makes without a fault. */
-  #callOf(sighting: Sighting, step: Step) {
-    const request = requestIn(sighting, step.lane);
+  #callOf(occurrence: Occurrence, step: Step) {
+    const request = requestIn(occurrence, step.lane);
     const key = keyOf(step.call!);
     // The trace of a race counts the calls of both requests.
-    const inLane = sighting.steps.filter(
+    const inLane = occurrence.steps.filter(
       ({ call, lane }) => call !== undefined && keyOf(call) === key && lane === step.lane,
     );
-    const occurrence = isRace(sighting) ? inLane.indexOf(step) + 1 : step.call!.occurrence;
+    const nth = isRace(occurrence) ? inLane.indexOf(step) + 1 : step.call!.occurrence;
     const calls = request?.calls.filter((one) => hasData(one) && !one.isPoll) ?? [];
-    const call = calls.find((one) => keyOf(one) === key && one.occurrence === occurrence);
+    const call = calls.find((one) => keyOf(one) === key && one.occurrence === nth);
     return request && call && { request, call, calls };
   }
 
-  async #framesOf(sighting: Sighting, step: Step): Promise<readonly Frame[]> {
-    const found = this.#callOf(sighting, step);
+  async #framesOf(occurrence: Occurrence, step: Step): Promise<readonly Frame[]> {
+    const found = this.#callOf(occurrence, step);
     if (found === undefined) return [];
     const { request, call, calls } = found;
     const frames = await this.#probe(request, call);
     if (frames.length === 0) return [];
     const spelled = await (await this.#files()).fromStatement(frames, call.touches);
     if (spelled !== undefined) return spelled;
-    const isOther = (one: Point): boolean => one.dependency === call.dependency && keyOf(one) !== keyOf(call);
+    const isOther = (one: Call): boolean => one.dependency === call.dependency && keyOf(one) !== keyOf(call);
     const others = calls
       .filter(isOther)
       .sort((one, other) => Number(other.kind === call.kind) - Number(one.kind === call.kind));
@@ -140,7 +140,7 @@ export class Locator {
     return (await this.#files()).withoutRelays(withoutWrapper(frames, stacks));
   }
 
-  async #probe(request: CaseRequest, call: Point): Promise<readonly Frame[]> {
+  async #probe(request: CaseRequest, call: Call): Promise<readonly Frame[]> {
     const { cluster } = this.#context.run;
     const key = `${request.name} ${keyOf(call)} ${call.occurrence}`;
     if (this.#found.has(key) || this.#tried.has(key)) return this.#found.get(key) ?? [];

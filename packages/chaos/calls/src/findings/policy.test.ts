@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type Alarm, compared } from '../cases/violation.ts';
+import { compared, type Violation } from '../cases/violation.ts';
 import type { Fact } from '../instruments/effects/facts.ts';
 import { Masks } from '../instruments/effects/masks.ts';
 import { withNoiseMarked } from '../instruments/effects/noise.ts';
@@ -16,18 +16,18 @@ const entry = added('history', { action: 'rename' });
 const stamp = row('tokens', { used: null }, { used: 'now' });
 const debit = row('cards', { cents: 100 }, { cents: 40 });
 const listing = (body: object): Fact => ({ ...read(body), touches: ['history'] });
-const afterRace = (...given: Parameters<typeof differing>): Alarm => ({
+const afterRace = (...given: Parameters<typeof differing>): Violation => ({
   rule: 'no-serial-order',
   ...differing(...given),
 });
-const halfDone = (stays: Fact, lacks: Fact): Alarm => ({
+const halfDone = (stays: Fact, lacks: Fact): Violation => ({
   rule: 'half-done',
   left: linesOf([stays]),
   isLeftToJob: false,
   ...differing([lacks], []),
 });
 
-test.each<[string, Alarm, 'failure' | 'warning' | 'nothing']>([
+test.each<[string, Violation, 'failure' | 'warning' | 'nothing']>([
   ['a further entry of a log', afterRace([], [entry]), 'warning'],
   ['that entry beside wrong data', afterRace([debit], [entry]), 'failure'],
   ['that entry under "compare"', afterRace([], [entry], ['history']), 'failure'],
@@ -38,6 +38,6 @@ test.each<[string, Alarm, 'failure' | 'warning' | 'nothing']>([
   ['a failed request that leaves only its stamp', halfDone(stamp, debit), 'nothing'],
   ['a failed request that lacks only its entry', halfDone(debit, entry), 'warning'],
   ['a failed request that lacks data', halfDone(debit, added('orders')), 'failure'],
-])('%s', (_, alarm, expected) => {
-  expect(isFailure(alarm) ? 'failure' : isFinding(alarm) ? 'warning' : 'nothing').toBe(expected);
+])('%s', (_, violation, expected) => {
+  expect(isFailure(violation) ? 'failure' : isFinding(violation) ? 'warning' : 'nothing').toBe(expected);
 });

@@ -1,5 +1,5 @@
 import type { CaseDifference } from '@qflow/core';
-import { type Alarm, brokenReadIn, shownByReads } from '../cases/violation.ts';
+import { brokenReadIn, shownByReads, type Violation } from '../cases/violation.ts';
 import {
   differencesOf,
   isStored,
@@ -11,32 +11,35 @@ import {
 import { ruleOf } from './rules/catalogue.ts';
 
 /** Follows the attempt's `event` and a colon. */
-export function sentenceOf(alarm: Alarm): string {
+export function sentenceOf(violation: Violation): string {
   const openings = { retried: 'after a retry, ', afterwards: 'afterwards ' };
-  const written = ofErrorPath(alarm);
-  const broken = alarm.rule === 'no-recovery' ? undefined : brokenReadIn(alarm);
+  const written = ofErrorPath(violation);
+  const broken = violation.rule === 'no-recovery' ? undefined : brokenReadIn(violation);
   return [
-    `${alarm.when === undefined ? '' : openings[alarm.when]}${ruleOf(alarm).sentence(alarm, sentenceOf)}`,
+    `${violation.when === undefined ? '' : openings[violation.when]}${ruleOf(violation).sentence(violation, sentenceOf)}`,
     ...(written.length > 0 ? [`its error path has written ${subjectsOf(mismatchOf(written))}`] : []),
     ...(broken ? [`afterwards ${broken.name} gets ${broken.status || 'no response'}`] : []),
   ].join('; ');
 }
 
 /** Such a row may be a job that repairs the rest later, which only the reader can tell. */
-const ofErrorPath = ({ rule, effect }: Alarm): readonly LinePair[] =>
+const ofErrorPath = ({ rule, effect }: Violation): readonly LinePair[] =>
   rule === 'minor-difference' || effect?.after === 'race'
     ? []
     : (effect?.differences.minor.flatMap(({ pair, excuse }) =>
         excuse === 'error-path' && isStored(pair) ? [pair] : [],
       ) ?? []);
 
-export function differencesIn(alarm: Alarm): readonly CaseDifference[] {
-  if (alarm.rule === 'unrepeated' || alarm.rule === 'repaired-by-command') return differencesIn(alarm.failure);
+export function differencesIn(violation: Violation): readonly CaseDifference[] {
+  if (violation.rule === 'unrepeated' || violation.rule === 'repaired-by-command')
+    return differencesIn(violation.failure);
   const ofState =
-    alarm.mismatch === undefined
+    violation.mismatch === undefined
       ? []
-      : differencesOf(mismatchOf([...pairsIn(alarm.mismatch), ...shownByReads(alarm), ...ofErrorPath(alarm)]));
-  if (!('loser' in alarm) || alarm.expected === alarm.status) return ofState;
-  const { loser, expected, status } = alarm;
+      : differencesOf(
+          mismatchOf([...pairsIn(violation.mismatch), ...shownByReads(violation), ...ofErrorPath(violation)]),
+        );
+  if (!('loser' in violation) || violation.expected === violation.status) return ofState;
+  const { loser, expected, status } = violation;
   return [{ subject: `the response to ${loser}`, expected: String(expected), found: String(status) }, ...ofState];
 }

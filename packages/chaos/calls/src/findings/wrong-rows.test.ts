@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { calls } from '../testing/shorthand.ts';
-import type { Sighting } from './occurrence.ts';
+import type { Occurrence } from './occurrence.ts';
 import { lastWriter } from './wrong-rows.ts';
 
 test.each([
@@ -10,7 +10,7 @@ test.each([
   const write = { ...calls('write checks')[0]!, startNs: 1, endNs };
   const commit = { ...calls('begin', 'write checks', 'commit')[2]!, startNs: 5, endNs: 8 };
   const steps = [write, commit].map((call, lane) => ({ call, lane, kind: 'call' }));
-  const sighting = { steps, requests: [{ name: 'save' }, { name: 'ping' }] } as unknown as Sighting;
+  const occurrence = { steps, requests: [{ name: 'save' }, { name: 'ping' }] } as unknown as Occurrence;
 
-  expect(lastWriter(sighting, [{ table: 'checks' }])).toBe(expected);
+  expect(lastWriter(occurrence, [{ table: 'checks' }])).toBe(expected);
 });

@@ -3,8 +3,8 @@ import { pairsIn, pathsThatDiffer } from '../instruments/effects/compare.ts';
 import { STEP } from '../instruments/effects/facts.ts';
 import { labelsIn } from '../instruments/effects/fields.ts';
 import type { Line } from '../instruments/effects/masks.ts';
-import { isAmong, type Point } from '../instruments/trace/call.ts';
-import { failedCallIn, faultedLane, requestIn, type Sighting } from './occurrence.ts';
+import { type Call, isAmong } from '../instruments/trace/call.ts';
+import { failedCallIn, faultedLane, type Occurrence, requestIn } from './occurrence.ts';
 
 /** One way in which stored data differs from the sound outcome, without any value. Ids and titles are made of these. */
 export interface WrongRows {
@@ -15,7 +15,7 @@ export interface WrongRows {
   readonly columns: readonly string[];
 }
 
-export function wrongRowsIn({ alarm: { mismatch } }: Sighting): readonly WrongRows[] {
+export function wrongRowsIn({ violation: { mismatch } }: Occurrence): readonly WrongRows[] {
   const all = (mismatch === undefined ? [] : pairsIn(mismatch)).flatMap(([expected, found]): WrongRows[] => {
     const { kind, subject: table, store } = (expected ?? found)!.fact;
     if (store === undefined) return [];
@@ -49,17 +49,17 @@ function columnsOf(expected: Line | undefined, found: Line | undefined): readonl
 
 export const traitOf = ({ kind, table, columns }: WrongRows): string => `${kind} ${table} ${columns.join()}`;
 
-export const writesAny = ({ writes }: Point, damage: readonly Pick<WrongRows, 'table'>[]): boolean =>
+export const writesAny = ({ writes }: Call, damage: readonly Pick<WrongRows, 'table'>[]): boolean =>
   damage.some(({ table }) => isAmong(table, writes));
 
 export const isLostUpdate = (damage: readonly WrongRows[]): boolean =>
   damage.length > 0 && damage.every(({ kind }) => kind === 'changed');
 
 /** The refused call of a race, unless its request has gone on from that error to a lost update. */
-export function harmfulFailureIn(sighting: Sighting): Step | undefined {
-  const { steps } = sighting;
-  const failed = failedCallIn(sighting);
-  const damage = wrongRowsIn(sighting);
+export function harmfulFailureIn(occurrence: Occurrence): Step | undefined {
+  const { steps } = occurrence;
+  const failed = failedCallIn(occurrence);
+  const damage = wrongRowsIn(occurrence);
   if (failed === undefined || !isLostUpdate(damage)) return failed;
   const later = steps.slice(steps.indexOf(failed) + 1).filter(({ lane }) => lane === failed.lane);
   return later.some(({ call }) => call?.isDurable && writesAny(call, damage)) ? undefined : failed;
@@ -67,38 +67,38 @@ export function harmfulFailureIn(sighting: Sighting): Step | undefined {
 
 /** The request that has written the damaged data last. In a lost update it is the one that went by an old read. */
 export function lastWriter(
-  sighting: Sighting,
-  damage: readonly Pick<WrongRows, 'table'>[] = wrongRowsIn(sighting),
+  occurrence: Occurrence,
+  damage: readonly Pick<WrongRows, 'table'>[] = wrongRowsIn(occurrence),
 ): string | undefined {
-  const [last, previous] = sighting.steps.filter(({ call }) => call?.isDurable && writesAny(call, damage)).reverse();
+  const [last, previous] = occurrence.steps.filter(({ call }) => call?.isDurable && writesAny(call, damage)).reverse();
   // A statement that waits for a lock follows the commit that frees it, although its response may come first.
   const hasWaited =
     last?.call?.kind === 'commit' &&
     previous?.call?.kind === 'write' &&
     previous.call.startNs < last.call.startNs &&
     previous.call.endNs! > last.call.startNs;
-  return requestIn(sighting, (hasWaited ? previous : last)?.lane ?? faultedLane(sighting))?.name;
+  return requestIn(occurrence, (hasWaited ? previous : last)?.lane ?? faultedLane(occurrence))?.name;
 }
 
 /** The calls of each request that inserts none of the extra rows. Undefined: there is other damage. */
-function bystanders(sighting: Sighting, damage: readonly WrongRows[]): readonly (readonly Point[])[] | undefined {
+function bystanders(occurrence: Occurrence, damage: readonly WrongRows[]): readonly (readonly Call[])[] | undefined {
   if (damage.length === 0 || damage.some(({ kind }) => kind !== 'extra')) return undefined;
-  const inserts = (call: Point): boolean => /\binsert /.test(call.shape) && writesAny(call, damage);
-  return sighting.requests?.map(({ calls }) => calls).filter((calls) => !calls.some(inserts));
+  const inserts = (call: Call): boolean => /\binsert /.test(call.shape) && writesAny(call, damage);
+  return occurrence.requests?.map(({ calls }) => calls).filter((calls) => !calls.some(inserts));
 }
 
 /** Both requests of a race have inserted a row that may exist once. */
-export const isDoubled = (sighting: Sighting, damage = wrongRowsIn(sighting)): boolean =>
-  bystanders(sighting, damage)?.length === 0;
+export const isDoubled = (occurrence: Occurrence, damage = wrongRowsIn(occurrence)): boolean =>
+  bystanders(occurrence, damage)?.length === 0;
 
 /** Rows stay that one request of a race adds, and the other deletes. */
-export function isOrphaned(sighting: Sighting, damage = wrongRowsIn(sighting)): boolean {
-  const [calls = [], other] = bystanders(sighting, damage) ?? [];
+export function isOrphaned(occurrence: Occurrence, damage = wrongRowsIn(occurrence)): boolean {
+  const [calls = [], other] = bystanders(occurrence, damage) ?? [];
   return other === undefined && calls.some(({ shape }) => /\bdelete /.test(shape));
 }
 
 /** The table of a row that one request of a race has deleted, and that the save of the other has inserted again. */
-export function revivedIn({ alarm: { mismatch }, steps }: Sighting): string | undefined {
+export function revivedIn({ violation: { mismatch }, steps }: Occurrence): string | undefined {
   const undeleted = (mismatch === undefined ? [] : pairsIn(mismatch)).flatMap(([expected, found]) =>
     expected?.fact.kind === 'removed' && found === undefined ? expected.fact.subject : [],
   );
@@ -110,10 +110,10 @@ export function revivedIn({ alarm: { mismatch }, steps }: Sighting): string | un
 }
 
 /** The one wrong column is counted anew from its rows before each write, so the next request puts it right. */
-export function isLaggingCount(sighting: Sighting): boolean {
-  const [only, ...others] = wrongRowsIn(sighting);
+export function isLaggingCount(occurrence: Occurrence): boolean {
+  const [only, ...others] = wrongRowsIn(occurrence);
   if (only?.kind !== 'changed' || only.columns.length !== 1 || others.length > 0) return false;
-  return (sighting.requests ?? []).some(({ calls }) => {
+  return (occurrence.requests ?? []).some(({ calls }) => {
     const earlier = calls.slice(0, calls.findLastIndex((call) => call.kind === 'write' && writesAny(call, [only])) + 1);
     const source = earlier.findLast(({ touches }) => touches.length > 0 && !isAmong(only.table, touches));
     const isOwn = (table: string): boolean => earlier.some(({ writes }) => writes.includes(table));

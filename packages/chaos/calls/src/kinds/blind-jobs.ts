@@ -1,14 +1,14 @@
 import { traitsOf } from '@qflow/protocols';
 import type { Attempt } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
-import type { Sequel } from '../cases/subject.ts';
-import { type Alarm, compared } from '../cases/violation.ts';
+import type { FollowUp } from '../cases/subject.ts';
+import { compared, type Violation } from '../cases/violation.ts';
 import { linesIn } from '../instruments/effects/compare.ts';
 import { LETTERS } from '../instruments/harness/execution.ts';
 import { isJob } from '../instruments/harness/profile.ts';
 import { callsOf, entryIn, type Reference } from '../instruments/harness/sampler.ts';
 import { sendIntoTrap } from '../instruments/harness/trapped.ts';
-import { brief, type Point } from '../instruments/trace/call.ts';
+import { brief, type Call } from '../instruments/trace/call.ts';
 import { WAITS } from '../instruments/trace/waits.ts';
 import type { Context } from './attempts/context.ts';
 import { caseRequest } from './attempts/request.ts';
@@ -19,10 +19,10 @@ import { Script } from './races/script.ts';
 
 /** @property serial the runs in which the second request follows the job @property point the job's last write to a table of that request */
 type Overtaken = {
-  readonly pair: Sequel;
+  readonly pair: FollowUp;
   readonly serial: Reference;
   readonly jobAlone: Reference;
-  readonly point: Point;
+  readonly point: Call;
 };
 
 /**
@@ -39,7 +39,7 @@ export const blindJobs: Kind<AtCall<{ pair: number }>, { overtaken: readonly Ove
   async learn({ subject, plain, sampler, requester }) {
     const overtaken: Overtaken[] = [];
     const hasJob = callsOf(plain).some(isJob) && !requester.gateBefore(entryIn(plain));
-    for (const pair of (hasJob && subject.sequels?.()) || []) {
+    for (const pair of (hasJob && subject.followUps?.()) || []) {
       if (!pair.entries[1]!.follows || requester.gateBefore(pair.entries[1]!)) continue;
       const serial = await sampler.reference(pair, [0, 1], 2);
       const written = writtenBy(callsOf(serial, 1).filter(({ isOfJob }) => !isOfJob));
@@ -91,7 +91,7 @@ async function overtake(context: Context, { pair, serial, jobAlone, point }: Ove
   await execution.rest();
   const steps = await script.response(1, reply).calls(0).steps;
 
-  async function look(): Promise<readonly Alarm[]> {
+  async function look(): Promise<readonly Violation[]> {
     const ends = { race: await stored(), serial: sampler.effectOf(serial), jobAlone: sampler.effectOf(jobAlone) };
     const grader = sampler.graderFor({ after: 'race', outcomes: [ends.serial], others: ends.jobAlone });
     const lost = overwrittenIn(grader.grade(ends.serial, ends.race), midJob, ends);
@@ -99,7 +99,7 @@ async function overtake(context: Context, { pair, serial, jobAlone, point }: Ove
   }
   return {
     event: `the job of A (${pair.names[0]}) was held before "${brief(point)}" while B (${pair.names[1]}) ran`,
-    alarms: reply.outcome === 'accepted' ? await verifier.untilRight(look) : [],
+    violations: reply.outcome === 'accepted' ? await verifier.untilRight(look) : [],
     lanes: pair.names.map((name, lane) => `${LETTERS[lane]}: ${name}`),
     steps,
   };

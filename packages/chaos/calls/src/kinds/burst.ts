@@ -1,11 +1,11 @@
 import type { Attempt, Quota } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import { callSteps, requestStep, responseStep, type Step } from '../cases/steps.ts';
-import type { Alarm } from '../cases/violation.ts';
+import type { Violation } from '../cases/violation.ts';
 import { isError } from '../instruments/effects/status.ts';
 import { alone, type Entry, exchangeOf, NotServed } from '../instruments/harness/entry.ts';
 import { entryIn } from '../instruments/harness/sampler.ts';
-import { brief, type Point } from '../instruments/trace/call.ts';
+import { brief, type Call } from '../instruments/trace/call.ts';
 import { WAITS } from '../instruments/trace/waits.ts';
 import type { Context } from './attempts/context.ts';
 import { caseRequest, requestOf } from './attempts/request.ts';
@@ -22,7 +22,7 @@ interface Known {
   /** Other entries stand for it, unless it takes a second connection. */
   readonly isSpared?: boolean;
   readonly reader?: Entry;
-  readonly read?: readonly Point[];
+  readonly read?: readonly Call[];
 }
 
 /** Holds more requests than the pool has connections, and releases them. Any of them may fail, but a later one has to work. */
@@ -62,7 +62,8 @@ export const burst: Kind<AtCall<PoolUse & { isOfRead: boolean }>, Known> = {
       async attempt() {
         // A deadlock may need the waiting requests, which a timeout would remove.
         const short = spec.beforeSecond && (await checkedBurst(context, entry, spec, false));
-        const isEnough = short && (short.alarms.length > 0 || (!isThorough(context) && (isSpared || spec.isOfRead)));
+        const isEnough =
+          short && (short.violations.length > 0 || (!isThorough(context) && (isSpared || spec.isOfRead)));
         return isEnough ? short : checkedBurst(context, entry, spec, true);
       },
     };
@@ -73,16 +74,16 @@ const isThorough = ({ run: { selection } }: Context): boolean => selection === '
 
 /** The verifier only adds exits and leaks. Races judge the data, and its plain request would take a rate limit for damage. */
 async function checkedBurst(context: Context, entry: Entry, use: PoolUse, awaitsTimeout: boolean) {
-  let own: readonly Alarm[] = [];
+  let own: readonly Violation[] = [];
   const found = await context.verifier.checked(async () => {
     const attempt = await runBurst(context, entry, use, awaitsTimeout).catch((thrown) =>
       thrown instanceof NotServed ? null : Promise.reject(thrown),
     );
-    own = attempt?.alarms ?? [];
-    return attempt && { ...attempt, alarms: [] };
+    own = attempt?.violations ?? [];
+    return attempt && { ...attempt, violations: [] };
   }, false)();
-  const added = found?.alarms.filter(({ rule }) => ['crash', 'open-transaction', 'held-lock'].includes(rule)) ?? [];
-  return found && { ...found, alarms: [...own, ...added] };
+  const added = found?.violations.filter(({ rule }) => ['crash', 'open-transaction', 'held-lock'].includes(rule)) ?? [];
+  return found && { ...found, violations: [...own, ...added] };
 }
 
 async function runBurst(context: Context, entry: Entry, use: PoolUse, awaitsTimeout: boolean): Promise<Attempt | null> {
@@ -100,7 +101,7 @@ async function runBurst(context: Context, entry: Entry, use: PoolUse, awaitsTime
   const end = isDeadlock ? 'then deadlocked the pool' : 'released';
   return {
     event: `${sent.replies.length} requests came at once, of which ${size} were held at "${brief(point)}" and ${end}`,
-    alarms: isDeadlock ? [{ rule: 'pool-deadlock', subject: point.dependency, waiting: size }, ...after] : after,
+    violations: isDeadlock ? [{ rule: 'pool-deadlock', subject: point.dependency, waiting: size }, ...after] : after,
     lanes: ['each request of the burst'],
     steps: stepsOf(sent, use, isDeadlock),
   };
@@ -111,7 +112,7 @@ async function judgeService(
   entry: Entry,
   { states }: Burst,
   isDeadlock: boolean,
-): Promise<readonly Alarm[]> {
+): Promise<readonly Violation[]> {
   const { application, requester, learnt, log } = context;
   const wait = `service ${entry.name}`;
   // A deadlock has its own finding, so it fails only where no usual timeout of a pool ends it.

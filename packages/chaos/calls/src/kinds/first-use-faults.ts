@@ -1,5 +1,5 @@
 import { type CaseSpec, priorityOf } from '../cases/case.ts';
-import type { Alarm } from '../cases/violation.ts';
+import type { Violation } from '../cases/violation.ts';
 import { storedIn } from '../instruments/effects/compare.ts';
 import type { Line } from '../instruments/effects/masks.ts';
 import { isWrittenBy } from '../instruments/effects/roles.ts';
@@ -50,9 +50,11 @@ export const firstUseFaults: Kind<CaseSpec & { readonly part: number }, { parts:
     // A finished set-up may stay although its request has failed.
     const isSetUp = (lines: readonly Line[]): boolean =>
       storedIn(lines).every(({ fact }) => use.setUp.some((call) => isWrittenBy(fact, call)));
-    const isHarmless = (alarm: Alarm): boolean =>
-      (alarm.rule === 'half-done-across-systems' && isSetUp(alarm.left)) ||
-      (alarm.rule === 'minor-difference' && alarm.mismatch.missing.length === 0 && isSetUp(alarm.mismatch.extra));
-    return caseOfFirstUse(open(), (alarm) => (isHarmless(alarm) ? [] : [alarm]));
+    const isHarmless = (violation: Violation): boolean =>
+      (violation.rule === 'half-done-across-systems' && isSetUp(violation.left)) ||
+      (violation.rule === 'minor-difference' &&
+        violation.mismatch.missing.length === 0 &&
+        isSetUp(violation.mismatch.extra));
+    return caseOfFirstUse(open(), (violation) => (isHarmless(violation) ? [] : [violation]));
   },
 };

@@ -24,7 +24,7 @@ test.each([
   [{}, 404, []],
   [{}, 500, ['error-in-race']],
 ])('a held read that gets %j with %i breaks %j', (body, status, rules) => {
-  const alarms = judgeHeldRead(read(body, status), [read(before), read(before)], [read(after), read(after)]);
+  const violations = judgeHeldRead(read(body, status), [read(before), read(before)], [read(after), read(after)]);
 
-  expect(alarms.map(({ rule }) => rule)).toEqual(rules);
+  expect(violations.map(({ rule }) => rule)).toEqual(rules);
 });

@@ -1,6 +1,6 @@
 import type { Attempt, Quota } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
-import { type Alarm, compared } from '../cases/violation.ts';
+import { compared, type Violation } from '../cases/violation.ts';
 import { compare, pathsThatDiffer } from '../instruments/effects/compare.ts';
 import { type Fact, factOfRead } from '../instruments/effects/facts.ts';
 import { Masks } from '../instruments/effects/masks.ts';
@@ -8,7 +8,7 @@ import { isError } from '../instruments/effects/status.ts';
 import type { Reply, Scenario } from '../instruments/harness/entry.ts';
 import { entryIn } from '../instruments/harness/sampler.ts';
 import { sendIntoTrap } from '../instruments/harness/trapped.ts';
-import { brief, closingCallIn, type Point, queriesOf } from '../instruments/trace/call.ts';
+import { brief, type Call, closingCallIn, queriesOf } from '../instruments/trace/call.ts';
 import { WAITS } from '../instruments/trace/waits.ts';
 import type { Context } from './attempts/context.ts';
 import { caseRequest, requestOf } from './attempts/request.ts';
@@ -19,7 +19,7 @@ import { Script } from './races/script.ts';
 const quota: Quota = { of: 'held reads', most: 3 };
 
 /** @property scenario has the write in its first lane, and the read in its second */
-type HeldRead = { readonly scenario: Scenario; readonly calls: readonly Point[] };
+type HeldRead = { readonly scenario: Scenario; readonly calls: readonly Call[] };
 
 /** Holds a read between two queries while a write runs. Its response has to be that of before, or that of after. */
 export const heldReads: Kind<AtCall<{ held: number }>, { heldReads: readonly HeldRead[] }> = {
@@ -67,7 +67,7 @@ export const heldReads: Kind<AtCall<{ held: number }>, { heldReads: readonly Hel
   },
 };
 
-async function race(context: Context, scenario: Scenario, point: Point): Promise<Attempt | null> {
+async function race(context: Context, scenario: Scenario, point: Call): Promise<Attempt | null> {
   const { sampler, requester } = context;
   const [writer, reader] = scenario.entries.map(({ name }) => name) as [string, string];
   const execution = await sampler.begin(scenario);
@@ -97,7 +97,7 @@ async function race(context: Context, scenario: Scenario, point: Point): Promise
   const factOf = (reply: Reply): Fact => factOfRead(reader, reply, words);
   return {
     event: `${reader} was held after "${brief(point)}" while ${writer} ran`,
-    alarms: hasEnded
+    violations: hasEnded
       ? judgeHeldRead(factOf(raced), before.map(factOf), after.map(factOf), context.application.requests.ignore)
       : [],
     lanes: [`A: ${writer}`, `B: ${reader}`],
@@ -111,7 +111,7 @@ export function judgeHeldRead(
   before: readonly Fact[],
   after: readonly Fact[],
   ignored?: readonly string[],
-): readonly Alarm[] {
+): readonly Violation[] {
   const { subject, status } = raced;
   if (isError(status) && ![...before, ...after].some((one) => isError(one.status)))
     return [

@@ -13,7 +13,7 @@ export const invariant: Kind = {
     attempt: async () => ({
       ...NOTHING,
       event: 'requests ran one after the other, without a fault',
-      alarms: await verifier.invariant(),
+      violations: await verifier.invariant(),
     }),
   }),
 };

@@ -8,7 +8,7 @@ import type { Orders } from './races/orders.ts';
 import { raceOf } from './races/race.ts';
 
 /** Holds the job of a recorded request that adds a row, while the next request on that row runs. A written operation has these pairs anyway. */
-export const jobRaces: Kind<RaceSpec, { sequels: readonly Orders[] }> = {
+export const jobRaces: Kind<RaceSpec, { followUps: readonly Orders[] }> = {
   name: 'job-races',
   noun: 'races of a job with the next request',
   description:
@@ -18,14 +18,14 @@ export const jobRaces: Kind<RaceSpec, { sequels: readonly Orders[] }> = {
   runsLast: true,
   async learn(context) {
     const { subject, plain } = context;
-    const all = plain.scenario.origin.isRewound && callsOf(plain).some(isJob) ? (subject.sequels?.() ?? []) : [];
+    const all = plain.scenario.origin.isRewound && callsOf(plain).some(isJob) ? (subject.followUps?.() ?? []) : [];
     const pairs = all
       .filter(({ entries }) => entries[1]!.follows)
       .map((pair) => ({ ...pair, isOptional: true, whyNot: () => whyNot(context, pair) }));
-    return { sequels: await learnPairs(context, pairs) };
+    return { followUps: await learnPairs(context, pairs) };
   },
-  plan: ({ sequels = [] }) => specsOfPairs(sequels),
-  caseOf: (spec, context, { sequels }) => raceOf(context, sequels[spec.pair]!, spec),
+  plan: ({ followUps = [] }) => specsOfPairs(followUps),
+  caseOf: (spec, context, { followUps }) => raceOf(context, followUps[spec.pair]!, spec),
 };
 
 /** The second request may work only before the job, or only after it. */

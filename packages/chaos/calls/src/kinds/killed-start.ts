@@ -3,7 +3,7 @@ import { type Attempt, priorityOf } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import { callSteps } from '../cases/steps.ts';
 import type { Fact } from '../instruments/effects/facts.ts';
-import { brief, commonTo, type Point } from '../instruments/trace/call.ts';
+import { brief, type Call, commonTo } from '../instruments/trace/call.ts';
 import { WAITS } from '../instruments/trace/waits.ts';
 import { MOST_STARTS, WHOLE_START } from './attempts/budget.ts';
 import type { AtCall, Kind } from './kind.ts';
@@ -25,9 +25,9 @@ interface Starts {
 
 interface Kill {
   readonly place: number;
-  readonly point: Point;
+  readonly point: Call;
   /** The next durable call of its stage. */
-  readonly next: Point | undefined;
+  readonly next: Call | undefined;
 }
 
 export const killedStart: Kind<AtCall<Kill>, Starts, Starting> = {
@@ -70,7 +70,7 @@ export const killedStart: Kind<AtCall<Kill>, Starts, Starting> = {
 /** Of many calls, one stands for all that differ only in their tables: the last, since the newest migrations are the least tried. */
 function chosenOf(kills: readonly Kill[]): readonly Kill[] {
   if (kills.length <= MOST_STARTS.usual) return kills;
-  const verbsOf = (point?: Point): string =>
+  const verbsOf = (point?: Call): string =>
     [...new Set(point?.shape.match(/^\w+|\b(create|alter|drop|insert|update|delete|index)\b/g))].sort().join();
   const ofKinds = new Set(
     new Map(kills.map((kill) => [`${kill.place} ${verbsOf(kill.point)} ${verbsOf(kill.next)}`, kill])).values(),
@@ -102,14 +102,14 @@ async function killAt(context: Starting, starts: Starts, { place, point, next }:
   const again = await runAgain(context, starts, place, hasFinished);
   const rule = hasFinished ? 'single-use-command' : 'broken-start';
   const disturbed = { rule, subject: stage.name, error: again.error } as const;
-  const alarms = await judgeStart(context, disturbed, stages.slice(place + 1), samples[0]!.facts);
+  const violations = await judgeStart(context, disturbed, stages.slice(place + 1), samples[0]!.facts);
   const steps: readonly CaseStep[] = [
     ...callSteps(killed.trace, () => 0),
     { lane: 0, kind: 'fault', text: `${stage.name} died` },
     ...callSteps(again.trace, () => 1),
   ];
   const event = `${stage.isCommand ? `the command "${stage.name}"` : stage.name} died after "${brief(point)}"${next === undefined ? '' : `, before "${brief(next)}"`}`;
-  return { event, alarms, steps, lanes: ['the first attempt', 'the second attempt'] };
+  return { event, violations, steps, lanes: ['the first attempt', 'the second attempt'] };
 }
 
 async function runAgain(context: Starting, starts: Starts, place: number, isLastTry: boolean): Promise<StageEnd> {

@@ -1,6 +1,6 @@
 import type { Application } from '@qflow/systems';
 import type { Case, CaseSpec } from '../cases/case.ts';
-import type { Point } from '../instruments/trace/call.ts';
+import type { Call } from '../instruments/trace/call.ts';
 import type { Context } from './attempts/context.ts';
 import type { PairOutline } from './races/holds.ts';
 
@@ -18,10 +18,10 @@ export interface Outline {
   readonly name: string;
   /** Begins the names of its cases, where the entry has several subjects. */
   readonly label: string;
-  readonly calls: readonly Point[];
-  readonly read: readonly Point[];
+  readonly calls: readonly Call[];
+  readonly read: readonly Call[];
   readonly pairs: readonly PairOutline[];
-  readonly twoItems: readonly { readonly name: string; readonly calls: readonly Point[] }[];
+  readonly twoItems: readonly { readonly name: string; readonly calls: readonly Call[] }[];
   readonly hasInvariant: boolean;
 }
 
@@ -29,7 +29,7 @@ export interface Outline {
 export const outlineOf = (
   { invariant }: Application,
   name: string,
-  calls: readonly Point[],
+  calls: readonly Call[],
   subject = name,
 ): Outline => ({
   name,
@@ -64,7 +64,7 @@ export interface Kind<Spec extends CaseSpec = CaseSpec, Known extends object = o
 }
 
 /** A spec that aims at one call. */
-export type AtCall<More = object> = CaseSpec & { readonly point: Point } & Readonly<More>;
+export type AtCall<More = object> = CaseSpec & { readonly point: Call } & Readonly<More>;
 
 /** Learns what a kind needs, and gives its specs with the means to run each. */
 export async function casesOf<Given>(kind: Kind<CaseSpec, object, Given>, context: Given, outline: Outline) {

@@ -5,13 +5,13 @@ import type { TwoItems } from '../cases/subject.ts';
 import type { Reply } from '../instruments/harness/entry.ts';
 import { callsOf } from '../instruments/harness/sampler.ts';
 import { sendIntoTrap } from '../instruments/harness/trapped.ts';
-import { brief, closingCallIn, commonTo, hasData, type Point } from '../instruments/trace/call.ts';
+import { brief, type Call, closingCallIn, commonTo, hasData } from '../instruments/trace/call.ts';
 import { WAITS } from '../instruments/trace/waits.ts';
 import type { Context } from './attempts/context.ts';
 import type { AtCall, Kind, Outline } from './kind.ts';
 import { Script } from './races/script.ts';
 
-type Known = { twoItems: readonly (TwoItems & { readonly calls: readonly Point[] })[] };
+type Known = { twoItems: readonly (TwoItems & { readonly calls: readonly Call[] })[] };
 
 /** A variable that two requests share may be set before any call and used after any, so the first two, the last and a closing commit are held. */
 export const otherItem: Kind<AtCall<{ items: number }>, Known> = {
@@ -55,7 +55,7 @@ export const otherItem: Kind<AtCall<{ items: number }>, Known> = {
   }),
 };
 
-async function race(context: Context, { name, subject, fresh }: TwoItems, point: Point): Promise<Attempt | null> {
+async function race(context: Context, { name, subject, fresh }: TwoItems, point: Call): Promise<Attempt | null> {
   const { recorder, requester } = context;
   const { words, held, read, readOther } = await fresh();
   const { request, isTrapped } = await sendIntoTrap(context, point, 'hold', held);
@@ -84,7 +84,7 @@ async function race(context: Context, { name, subject, fresh }: TwoItems, point:
     again.every((one, lane) => partsIn(one).get(path) === partsIn(alone[lane]!).get(path));
   return {
     event: `${name} was held after "${brief(point)}" while another item was read`,
-    alarms: swapped.some(isSteady) ? [{ rule: 'foreign-read', subject }] : [],
+    violations: swapped.some(isSteady) ? [{ rule: 'foreign-read', subject }] : [],
     lanes: [`A: ${name}`, 'B: the read of another item'],
     steps,
   };

@@ -1,11 +1,11 @@
 import { type Attempt, NOTHING } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
-import { type Alarm, compared, minorIn } from '../cases/violation.ts';
+import { compared, minorIn, type Violation } from '../cases/violation.ts';
 import { linesIn } from '../instruments/effects/compare.ts';
 import { firstWorkOf } from '../instruments/harness/deferral.ts';
 import { callsOf, entryIn } from '../instruments/harness/sampler.ts';
 import { sendIntoTrap } from '../instruments/harness/trapped.ts';
-import { brief, hasData, keyOf, type Point } from '../instruments/trace/call.ts';
+import { brief, type Call, hasData, keyOf } from '../instruments/trace/call.ts';
 import { WAITS } from '../instruments/trace/waits.ts';
 import type { Context } from './attempts/context.ts';
 import { requestOf } from './attempts/request.ts';
@@ -16,7 +16,7 @@ import { Script } from './races/script.ts';
 const CUT_OFF_SHARE = 0.5;
 
 /** @property ticksMs the time of two ticks, and 0 for a queue */
-type Overlap = { readonly point: Point; readonly holdsMs: number; readonly ticksMs: number };
+type Overlap = { readonly point: Call; readonly holdsMs: number; readonly ticksMs: number };
 
 export const overlappingJobs: Kind<AtCall<Overlap>, { overlaps: readonly Overlap[] }> = {
   name: 'overlapping-jobs',
@@ -74,7 +74,7 @@ async function overlapsOf(context: Context): Promise<readonly Overlap[]> {
 }
 
 /** `againMs`: the time after which the job began a second time. */
-async function overlap(context: Context, point: Point, withinMs: number) {
+async function overlap(context: Context, point: Call, withinMs: number) {
   const { recorder, requester, sampler, plain } = context;
   const profile = await requester.profileOf(entryIn(plain));
   const execution = await sampler.begin(plain.scenario);
@@ -128,7 +128,7 @@ async function judged(context: Context, { point, holdsMs, ticksMs }: Overlap): P
   const isSkipped = againMs === undefined && ticksMs === 0;
   if (isSkipped)
     context.log.leaveOut(`a second delivery after "${brief(point)}"`, 'the queue gave none during that hold');
-  const look = async (): Promise<readonly Alarm[]> => {
+  const look = async (): Promise<readonly Violation[]> => {
     const whole = sampler.effectOf(plain);
     const grader = sampler.graderFor({ after: 'fault', outcomes: [whole] });
     const mismatch = grader.grade(whole, sampler.linesOf(await execution.observe()));
@@ -140,7 +140,7 @@ async function judged(context: Context, { point, holdsMs, ticksMs }: Overlap): P
   };
   return {
     event: `a job was held after "${brief(point)}" until ${ticksMs === 0 ? 'its queue delivered it again' : 'a later tick ran it too'}`,
-    alarms: againMs === undefined ? [] : await verifier.untilRight(look),
+    violations: againMs === undefined ? [] : await verifier.untilRight(look),
     isSkipped,
     lanes: ['A: the request and its job', 'B: the same job again'],
     steps,

@@ -3,7 +3,7 @@ import { nameOfCall } from '../cases/case-id.ts';
 import type { Pair } from '../cases/subject.ts';
 import { NotServed } from '../instruments/harness/entry.ts';
 import { callsOf } from '../instruments/harness/sampler.ts';
-import { brief, type Point } from '../instruments/trace/call.ts';
+import { brief, type Call } from '../instruments/trace/call.ts';
 import type { Context } from './attempts/context.ts';
 import type { AtCall, Kind } from './kind.ts';
 import { type Hold, holdsIn, type PairOutline } from './races/holds.ts';
@@ -45,7 +45,7 @@ export const specsOfPairs = (pairs: readonly PairOutline[]): readonly RaceSpec[]
   });
 
 /** A procedure, or a text with several transactions. It has checked, written and committed before any hold. */
-const hidesRaces = ({ hasSeveralStatements, isDurable }: Point): boolean => hasSeveralStatements === true && isDurable;
+const hidesRaces = ({ hasSeveralStatements, isDurable }: Call): boolean => hasSeveralStatements === true && isDurable;
 
 const isOwnRace = ({ pair, action, point }: RaceSpec): boolean =>
   pair === 0 && (action === 'hold-commit' || !hidesRaces(point));

@@ -2,7 +2,7 @@ import { type Attempt, priorityOf } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import { callSteps, type Step } from '../cases/steps.ts';
 import type { Fact } from '../instruments/effects/facts.ts';
-import { brief, commonTo, hasData, type Point } from '../instruments/trace/call.ts';
+import { brief, type Call, commonTo, hasData } from '../instruments/trace/call.ts';
 import { WAITS } from '../instruments/trace/waits.ts';
 import { budgets, quotaOfStarts } from './attempts/budget.ts';
 import type { AtCall, Kind } from './kind.ts';
@@ -22,7 +22,7 @@ interface Rivals {
 
 /** The same after their start in turn. */
 interface InTurn extends Rivals {
-  readonly calls: readonly Point[];
+  readonly calls: readonly Call[];
   readonly state: readonly Fact[];
   relearn(): Promise<void>;
 }
@@ -79,7 +79,7 @@ async function learn(context: Starting): Promise<{ all: readonly InTurn[]; start
   const all: InTurn[] = [];
   if (!(await hasWrites(context, traces.flat(), racingStarts.noun))) return { all, startMs };
 
-  const obstacles: string[] = [];
+  const untestedReasons: string[] = [];
   for (const [place, held] of stages.entries()) {
     const trace = traces[place]!;
     const earlier = stages.slice(0, place);
@@ -100,18 +100,18 @@ async function learn(context: Starting): Promise<{ all: readonly InTurn[]; start
         if (!(thrown instanceof FailsInTurn)) throw thrown;
         context.log.leaveOut(`the race of ${held.name} with ${other.name}`, thrown.message);
         // A command may be meant to run once, as the making of a test user is.
-        if (!held.isCommand) obstacles.push(thrown.message);
+        if (!held.isCommand) untestedReasons.push(thrown.message);
       }
     }
   }
-  if (all.length === 0 && obstacles.length > 0) throw new Error(obstacles[0]);
+  if (all.length === 0 && untestedReasons.length > 0) throw new Error(untestedReasons[0]);
   return { all, startMs };
 }
 
 class FailsInTurn extends Error {}
 
 /** @throws FailsInTurn */
-async function inTurn(context: Starting, rivals: Rivals, first: readonly Point[]): Promise<InTurn> {
+async function inTurn(context: Starting, rivals: Rivals, first: readonly Call[]): Promise<InTurn> {
   const { earlier, held, other, later } = rivals;
   const [traces, states] = [[first], [] as (readonly Fact[])[]];
   async function relearn(): Promise<void> {
@@ -140,9 +140,9 @@ async function race(context: Starting, rivals: InTurn, hold: Spec): Promise<Atte
     error: overlap.error,
     comparedWith: 'A, then B',
   } as const;
-  const alarms = await judgeStart(context, disturbed, later, rivals.state);
+  const violations = await judgeStart(context, disturbed, later, rivals.state);
   const event = `${held.isCommand ? `the command "${held.name}"` : held.name} was held ${hold.action === 'hold' ? 'after' : 'before the commit of'} "${brief(hold.point)}" while ${other.name} started`;
-  return { event, alarms, steps: overlap.steps, lanes: [`A: ${held.name}`, `B: ${other.name}`] };
+  return { event, violations, steps: overlap.steps, lanes: [`A: ${held.name}`, `B: ${other.name}`] };
 }
 
 /** Null: the call was not made. */
@@ -179,7 +179,7 @@ async function interleaveStarts(context: Starting, { held, other, tookMs }: Riva
 
   // A statement whose commit was held has ended only now, and is drawn where it ran.
   const early = action === 'hold-commit' ? [recorder.trapped] : [];
-  const stepsOf = (calls: readonly Point[]) =>
+  const stepsOf = (calls: readonly Call[]) =>
     callSteps(
       calls,
       ({ connection }) => (ofOther.has(connection) ? 1 : 0),

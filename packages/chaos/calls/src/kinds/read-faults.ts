@@ -1,13 +1,13 @@
 import type { Attempt } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
-import { type Alarm, compared } from '../cases/violation.ts';
+import { compared, type Violation } from '../cases/violation.ts';
 import { compare, linesIn, type Mismatch } from '../instruments/effects/compare.ts';
 import { type Fact, factOfRead, STATUS } from '../instruments/effects/facts.ts';
 import { labelsIn } from '../instruments/effects/fields.ts';
 import type { Line } from '../instruments/effects/masks.ts';
 import { isError } from '../instruments/effects/status.ts';
 import { alone, type Reply, type Scenario } from '../instruments/harness/entry.ts';
-import { commonTo, hasData, type Point } from '../instruments/trace/call.ts';
+import { type Call, commonTo, hasData } from '../instruments/trace/call.ts';
 import { type Context, once } from './attempts/context.ts';
 import { caseRequest } from './attempts/request.ts';
 import { describeFault, inject, LANES, stepsOfRequest } from './faults/inject.ts';
@@ -19,7 +19,7 @@ const SUBJECT = 'the read';
 
 /** The first read after the write, without a fault. */
 export interface ReadModel {
-  readonly read: readonly Point[];
+  readonly read: readonly Call[];
   /** Absent where the subject has no read. */
   readonly ofRead?: { readonly scenario: Scenario; readonly facts: readonly Fact[]; extend(): Promise<void> };
 }
@@ -27,7 +27,7 @@ export interface ReadModel {
 export const readModelOf = once(async ({ subject, plain, sampler, recorder }): Promise<ReadModel> => {
   const entry = subject.read?.(plain);
   if (entry === undefined) return { read: [] };
-  const [scenario, facts, traces] = [alone(entry), [] as Fact[], [] as Point[][]];
+  const [scenario, facts, traces] = [alone(entry), [] as Fact[], [] as Call[][]];
   async function extend(): Promise<void> {
     for (let time = 0; time < 2; time++) {
       const { send, words } = await sampler.begin(scenario);
@@ -82,7 +82,7 @@ export const readFaults: Kind<AtCall<{ fault: CallFault }>, ReadModel> = {
 async function faultRead(
   context: Context,
   { scenario, facts }: NonNullable<ReadModel['ofRead']>,
-  point: Point,
+  point: Call,
   fault: CallFault,
 ): Promise<Attempt | null> {
   const { sampler, recorder, verifier } = context;
@@ -92,23 +92,23 @@ async function faultRead(
   await recorder.rest(0);
   const { event, mark } = describeFault(context, point, fault);
   const steps = stepsOfRequest(context, reply, words, mark);
-  const alarmsOf = (one: Reply) =>
+  const violationsOf = (one: Reply) =>
     judge(
       context,
       one,
       compare(sampler.linesOf([facts[0]!]), sampler.linesOf([factOfRead(SUBJECT, one, words)])),
       point,
     );
-  async function afterwards(): Promise<readonly Alarm[]> {
+  async function afterwards(): Promise<readonly Violation[]> {
     const again = await send();
     if (isError(again)) return [{ rule: 'no-recovery', subject: SUBJECT, sender: 'read', status: again.code }];
-    return alarmsOf(again).map((alarm) => ({ ...alarm, when: 'afterwards' }));
+    return violationsOf(again).map((violation) => ({ ...violation, when: 'afterwards' }));
   }
-  const during = alarmsOf(reply);
-  return { event, steps, lanes: LANES, alarms: during.length > 0 ? during : await verifier.untilRight(afterwards) };
+  const during = violationsOf(reply);
+  return { event, steps, lanes: LANES, violations: during.length > 0 ? during : await verifier.untilRight(afterwards) };
 }
 
-function judge({ application }: Context, reply: Reply, mismatch: Mismatch, { dependency }: Point): readonly Alarm[] {
+function judge({ application }: Context, reply: Reply, mismatch: Mismatch, { dependency }: Call): readonly Violation[] {
   const { without, honestErrors } = application.requests.promises ?? {};
   if (reply.meaning === 'timeout') return [{ rule: 'hang', subject: dependency, sender: 'read' }];
   const isAccepted = reply.outcome === 'accepted';

@@ -1,6 +1,6 @@
 import type { Attempt, CaseSpec } from '../cases/case.ts';
 import type { Step } from '../cases/steps.ts';
-import type { Sequel } from '../cases/subject.ts';
+import type { FollowUp } from '../cases/subject.ts';
 import { compared } from '../cases/violation.ts';
 import { linesIn } from '../instruments/effects/compare.ts';
 import type { Line } from '../instruments/effects/masks.ts';
@@ -33,8 +33,8 @@ export const redeliveries: Kind<CaseSpec & { delivery: number }, { deliveries: r
     const { subject, plain } = context;
     const { redelivery, isRetried, test } = entryIn(plain);
     const deliveries: Delivery[] = redelivery && !isRetried && !subject.hasOnlyPairs ? [{ usual: plain }] : [];
-    for (const sequel of ((redelivery ?? test) && subject.sequels?.()) || [])
-      if (sequel.entries[0]!.redelivery) deliveries.push(...(await deliveriesIn(context, sequel)));
+    for (const followUp of ((redelivery ?? test) && subject.followUps?.()) || [])
+      if (followUp.entries[0]!.redelivery) deliveries.push(...(await deliveriesIn(context, followUp)));
     return { deliveries };
   },
   plan: ({ deliveries = [] }) =>
@@ -54,12 +54,12 @@ export const redeliveries: Kind<CaseSpec & { delivery: number }, { deliveries: r
   },
 };
 
-async function deliveriesIn({ sampler, requester, log }: Context, sequel: Sequel): Promise<readonly Delivery[]> {
+async function deliveriesIn({ sampler, requester, log }: Context, followUp: FollowUp): Promise<readonly Delivery[]> {
   const {
     afterFirst,
     names: [name, later],
-  } = sequel;
-  const [first, second] = sequel.entries as [Entry, Entry];
+  } = followUp;
+  const [first, second] = followUp.entries as [Entry, Entry];
   const all: Delivery[] = [];
   try {
     // A receiver that fetches the present state relies on its provider, and a mock has not heard of the user's request.
@@ -67,13 +67,17 @@ async function deliveriesIn({ sampler, requester, log }: Context, sequel: Sequel
     if (asksProvider && !second.redelivery) return [];
     all.push({
       later,
-      usual: await sampler.reference({ ...sequel, origin: afterFirst ?? sequel.origin }, afterFirst ? [1] : [0, 1], 2),
+      usual: await sampler.reference(
+        { ...followUp, origin: afterFirst ?? followUp.origin },
+        afterFirst ? [1] : [0, 1],
+        2,
+      ),
     });
     if (second.redelivery && (afterFirst || !second.follows))
       all.push({
         later,
         isSwapped: true,
-        usual: afterFirst ? await sampler.reference(sequel, [0, 1], 2) : all[0]!.usual,
+        usual: afterFirst ? await sampler.reference(followUp, [0, 1], 2) : all[0]!.usual,
       });
   } catch (thrown) {
     if (!(thrown instanceof NotServed)) throw thrown;
@@ -91,8 +95,13 @@ async function sendInTurn(context: Context, execution: Execution, order: readonl
 async function redeliver(context: Context, { usual, later = 'its success' }: Delivery): Promise<Attempt> {
   const execution = await context.sampler.begin(usual.scenario);
   const earlier = await sendInTurn(context, execution, usual.order);
-  const { alarms, steps } = await deliverAgain(context, execution, context.sampler.effectOf(usual));
-  return { event: `the event was delivered again after ${later}`, alarms, steps: [...earlier, ...steps], lanes: LANES };
+  const { violations, steps } = await deliverAgain(context, execution, context.sampler.effectOf(usual));
+  return {
+    event: `the event was delivered again after ${later}`,
+    violations,
+    steps: [...earlier, ...steps],
+    lanes: LANES,
+  };
 }
 
 async function swap(context: Context, { usual, later }: Delivery): Promise<Attempt> {
@@ -108,12 +117,12 @@ async function swap(context: Context, { usual, later }: Delivery): Promise<Attem
     !isSent(fact) &&
     fact.kind !== 'shared' &&
     (fact.kind !== 'added' || whole.filter((one) => one.name === name).length < 2);
-  const alarms = await verifier.untilRight(async () => {
+  const violations = await verifier.untilRight(async () => {
     const found = sampler.linesOf(await execution.observeStores());
     const mismatch = sampler
       .graderFor({ after: 'fault', outcomes: [whole], others: sampler.effectOf(context.plain) })
       .grade(whole.filter(isState), found.filter(isState));
     return linesIn(mismatch).length === 0 ? [] : [{ rule: 'event-order', ...compared(mismatch, 'in the usual order') }];
   });
-  return { event: `the event arrived only after ${later}`, alarms, steps, lanes: LANES };
+  return { event: `the event arrived only after ${later}`, violations, steps, lanes: LANES };
 }

@@ -1,15 +1,15 @@
 import { groupsOf } from '@qflow/core';
 import type { Attempt } from '../cases/case.ts';
-import type { Alarm } from '../cases/violation.ts';
+import type { Violation } from '../cases/violation.ts';
 import type { Execution } from '../instruments/harness/execution.ts';
-import type { Point } from '../instruments/trace/call.ts';
+import type { Call } from '../instruments/trace/call.ts';
 import { WAITS } from '../instruments/trace/waits.ts';
 import type { Context } from './attempts/context.ts';
 import { watchConsumers } from './faults/consumers.ts';
 import { SERIES } from './faults/plan.ts';
 import type { AtCall, Kind } from './kind.ts';
 
-const linkOf = ({ caller, dependency }: Point): string => `${caller} → ${dependency}`;
+const linkOf = ({ caller, dependency }: Call): string => `${caller} → ${dependency}`;
 
 /** One case for each link: the dependency has restarted, and refuses logins for a moment. */
 export const refusedLogins: Kind<AtCall> = {
@@ -31,15 +31,15 @@ export const refusedLogins: Kind<AtCall> = {
     async attempt() {
       const found = await context.verifier.checked(() => refuseLogins(context, point), true)();
       // Other cases judge the data, and the cut itself.
-      const failure = found?.alarms.find(({ rule }) => rule === 'crash' || rule === 'no-recovery');
-      const alarms: Alarm[] =
+      const failure = found?.violations.find(({ rule }) => rule === 'crash' || rule === 'no-recovery');
+      const violations: Violation[] =
         failure && !found?.isSkipped ? [{ rule: 'gave-up', subject: linkOf(point), failure }] : [];
-      return found && { ...found, alarms };
+      return found && { ...found, violations };
     },
   }),
 };
 
-async function refuseLogins(context: Context, point: Point): Promise<Attempt> {
+async function refuseLogins(context: Context, point: Call): Promise<Attempt> {
   const { recorder, sampler, plain } = context;
   const { caller, dependency, from, to } = point;
   // An entry may refuse its repeat before it gets to this link.
@@ -60,7 +60,7 @@ async function refuseLogins(context: Context, point: Point): Promise<Attempt> {
   if (!isRefused)
     context.log.leaveOut(`refused logins at ${dependency}`, `${caller} opened no new connection after a cut`);
   const event = `${dependency} came back, and refused the logins of ${caller} for a moment`;
-  return { event, alarms: [], steps: [], lanes: [], isSkipped: !isRefused };
+  return { event, violations: [], steps: [], lanes: [], isSkipped: !isRefused };
 }
 
 /** Most clients connect only for a request, and a pool first hands out its broken connections. */

@@ -25,10 +25,10 @@ async function sendTwice(context: FaultContext): Promise<Attempt> {
   const execution = await sampler.begin(plain.scenario);
   const steps = [...(await sendAndRest(context, execution)), ...(await sendAndRest(context, execution))];
   const { whole, grader } = model.expected();
-  const alarms = await verifier.untilRight(async () =>
+  const violations = await verifier.untilRight(async () =>
     entryIn(plain).isRetried
       ? judgeRepeats(grader.grade(whole, sampler.linesOf(await execution.observe())), grader)
       : [],
   );
-  return { event: 'the client sent the request twice, without any fault', alarms, steps, lanes: LANES };
+  return { event: 'the client sent the request twice, without any fault', violations, steps, lanes: LANES };
 }

@@ -1,5 +1,5 @@
 import type { Attempt, CaseSpec } from '../cases/case.ts';
-import { type Alarm, compared } from '../cases/violation.ts';
+import { compared, type Violation } from '../cases/violation.ts';
 import { compare } from '../instruments/effects/compare.ts';
 import { isSent } from '../instruments/effects/roles.ts';
 import { entryIn } from '../instruments/harness/sampler.ts';
@@ -37,10 +37,14 @@ async function runTwice(context: Context): Promise<Attempt> {
   const repeats = compare(first.sent, second.sent).extra.filter(({ text }) =>
     first.sent.some((one) => one.text === text),
   );
-  const alarm: Alarm = { rule: 'repeated-run', repeats, ...compared({ missing: [], extra: repeats }, 'after one run') };
+  const violation: Violation = {
+    rule: 'repeated-run',
+    repeats,
+    ...compared({ missing: [], extra: repeats }, 'after one run'),
+  };
   return {
     event: `${entryIn(plain).name} ran twice, without any fault`,
-    alarms: repeats.length > 0 ? [alarm] : [],
+    violations: repeats.length > 0 ? [violation] : [],
     steps: [...first.steps, ...second.steps],
     lanes: LANES_OF_COMMAND,
   };

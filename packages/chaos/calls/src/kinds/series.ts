@@ -3,7 +3,7 @@ import type { Attempt } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import type { Scenario } from '../instruments/harness/entry.ts';
 import type { Execution } from '../instruments/harness/execution.ts';
-import { hasData, type Point } from '../instruments/trace/call.ts';
+import { type Call, hasData } from '../instruments/trace/call.ts';
 import type { Context } from './attempts/context.ts';
 import { caseRequest, requestOf } from './attempts/request.ts';
 import { describeFault, inject, LANES, stepsOfRequest } from './faults/inject.ts';
@@ -23,7 +23,7 @@ export const series: Kind<AtCall<{ single: 'cut' | 'error'; isOfRead: boolean }>
   dependsOnState: true,
   learn: async (context) => ({ ...(await modelOf(context)), ...(await readModelOf(context)) }),
   plan({ label, calls, read }) {
-    const specsAt = (point: Point, isOfRead = false) =>
+    const specsAt = (point: Call, isOfRead = false) =>
       (point.cannotFail ? (['cut'] as const) : (['error', 'cut'] as const)).map((single) => ({
         call: `${isOfRead ? ITS_READ : label}${nameOfCall(point)}`,
         fault: `${SERIES} ${single}s`,
@@ -50,7 +50,7 @@ export const series: Kind<AtCall<{ single: 'cut' | 'error'; isOfRead: boolean }>
 };
 
 /** The first call, the first write and the first durable call to each service. */
-function pointsIn(calls: readonly Point[]): readonly Point[] {
+function pointsIn(calls: readonly Call[]): readonly Call[] {
   const own = calls.filter((call) => !call.isOfJob && hasData(call));
   const firsts = groupsOf(own, ({ dependency }) => dependency).flatMap((same) => [
     same[0],
@@ -60,7 +60,7 @@ function pointsIn(calls: readonly Point[]): readonly Point[] {
   return [...new Set(firsts)].filter((call) => call !== undefined);
 }
 
-async function faultSeries(context: Context, scenario: Scenario, point: Point, fault: 'cut' | 'error') {
+async function faultSeries(context: Context, scenario: Scenario, point: Call, fault: 'cut' | 'error') {
   const { sampler, run } = context;
   const { event, mark } = describeFault(context, point, fault);
   let execution: Execution | undefined = await sampler.begin(scenario);
@@ -75,5 +75,5 @@ async function faultSeries(context: Context, scenario: Scenario, point: Point, f
     isFresh = reply === null || reply.outcome === 'accepted';
     if (isFresh) execution = await sampler.begin(scenario).catch(() => undefined);
   }
-  return count === 0 ? null : { event: `${event}, in ${count} requests in a row`, alarms: [], steps, lanes: LANES };
+  return count === 0 ? null : { event: `${event}, in ${count} requests in a row`, violations: [], steps, lanes: LANES };
 }

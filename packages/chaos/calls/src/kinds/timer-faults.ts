@@ -1,8 +1,8 @@
 import { type Attempt, priorityOf } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
-import type { Alarm } from '../cases/violation.ts';
+import type { Violation } from '../cases/violation.ts';
 import { NotServed } from '../instruments/harness/entry.ts';
-import type { Point } from '../instruments/trace/call.ts';
+import type { Call } from '../instruments/trace/call.ts';
 import { meets, type Timer } from '../instruments/trace/timers.ts';
 import { quotaOfTimer } from './attempts/budget.ts';
 import { type Context, timersBeside } from './attempts/context.ts';
@@ -26,7 +26,7 @@ export const timerFaults: Kind<AtCall<{ fault: CallFault; timer: Timer }>, Model
   }),
   plan: ({ calls, timers = [] }) =>
     timers.flatMap((timer) => {
-      const weightOf = (call: Point): number => 2 * Number(call.isDurable) + Number(meets(call, calls));
+      const weightOf = (call: Call): number => 2 * Number(call.isDurable) + Number(meets(call, calls));
       const points = timer.calls.toSorted((one, other) => weightOf(other) - weightOf(one));
       const priority = priorityOf(4.5, quotaOfTimer('faults', timer));
       return (['error', 'lost', 'killed', 'cut'] as const).flatMap((fault) =>
@@ -40,12 +40,7 @@ export const timerFaults: Kind<AtCall<{ fault: CallFault; timer: Timer }>, Model
     faultCase(context, model, (faulted) => faultTimer(faulted, timer, point, fault)),
 };
 
-async function faultTimer(
-  context: FaultContext,
-  timer: Timer,
-  point: Point,
-  fault: CallFault,
-): Promise<Attempt | null> {
+async function faultTimer(context: FaultContext, timer: Timer, point: Call, fault: CallFault): Promise<Attempt | null> {
   const { recorder, sampler, plain, verifier } = context;
   // An earlier case may have stopped it.
   let isTicking = await recorder.untilTick(timer, recorder.nowMs - 1.2 * timer.periodMs);
@@ -60,7 +55,7 @@ async function faultTimer(
   await recorder.untilTick(timer, faultMs);
   const { event, mark } = describeFault(context, point, fault, timer.calls);
   const steps = stepsOfRequest(context, reply, execution.words, mark);
-  const stuck = await verifier.untilRight(async (): Promise<readonly Alarm[]> => {
+  const stuck = await verifier.untilRight(async (): Promise<readonly Violation[]> => {
     const lacking = recorder.background.lackingIn(timer, faultMs);
     if (lacking === undefined) return [];
     return [
@@ -72,7 +67,7 @@ async function faultTimer(
     event: `in a timer, ${event}`,
     steps,
     lanes: LANES,
-    alarms: stuck.length > 0 ? stuck : await afterSuccess(context, execution, point),
+    violations: stuck.length > 0 ? stuck : await afterSuccess(context, execution, point),
   };
 }
 

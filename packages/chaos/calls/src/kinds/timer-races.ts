@@ -3,7 +3,7 @@ import { nameOfCall } from '../cases/case-id.ts';
 import type { Execution } from '../instruments/harness/execution.ts';
 import { callsOf, entryIn } from '../instruments/harness/sampler.ts';
 import { sendIntoTrap } from '../instruments/harness/trapped.ts';
-import { brief, hasData, type Point } from '../instruments/trace/call.ts';
+import { brief, type Call, hasData } from '../instruments/trace/call.ts';
 import { meets, type Timer } from '../instruments/trace/timers.ts';
 import { WAITS } from '../instruments/trace/waits.ts';
 import { quotaOfTimer } from './attempts/budget.ts';
@@ -17,7 +17,7 @@ import { judgeState } from './races/oracle.ts';
 import { Script } from './races/script.ts';
 
 /** Races an entry with each timer that meets its tables: either is held while the other runs. */
-export const timerRaces: Kind<AtCall<{ timer: Timer; met: readonly Point[] }>, { timers: readonly Timer[] }> = {
+export const timerRaces: Kind<AtCall<{ timer: Timer; met: readonly Call[] }>, { timers: readonly Timer[] }> = {
   name: 'timer-races',
   noun: 'races with timers',
   description: 'Holds a tick while the request runs, and the request during a tick.',
@@ -50,7 +50,7 @@ export const timerRaces: Kind<AtCall<{ timer: Timer; met: readonly Point[] }>, {
   }),
 };
 
-async function holdRequest(context: Context, { calls, periodMs }: Timer, point: Point): Promise<Attempt | null> {
+async function holdRequest(context: Context, { calls, periodMs }: Timer, point: Call): Promise<Attempt | null> {
   const { recorder, sampler, plain } = context;
   const what = `the timer of "${brief(calls[0]!)}"`;
   const lastTickMs = (): number => Math.min(...calls.map((call) => recorder.background.lastMsOf(call)));
@@ -71,7 +71,7 @@ async function holdRequest(context: Context, { calls, periodMs }: Timer, point: 
   return judged(context, execution, script, `the request was held after "${brief(point)}" while a timer ran`);
 }
 
-async function holdTick(context: Context, { periodMs }: Timer, point: Point): Promise<Attempt | null> {
+async function holdTick(context: Context, { periodMs }: Timer, point: Call): Promise<Attempt | null> {
   const { recorder, sampler, plain } = context;
   const what = `the timer of "${brief(point)}"`;
   const execution = await sampler.begin(plain.scenario);
@@ -114,7 +114,7 @@ async function judged(
   };
   const look = async () =>
     judgeState({ replies, responses: [], lines: sampler.linesOf(await execution.observe()) }, expected);
-  const alarms =
+  const violations =
     replies[0]!.outcome === 'accepted' ? await verifier.untilRight(look) : judgeStatuses({ replies }, expected);
-  return { event, alarms, steps, lanes: [`A: ${entryIn(plain).name}`, 'B: a timer'] };
+  return { event, violations, steps, lanes: [`A: ${entryIn(plain).name}`, 'B: a timer'] };
 }

@@ -4,7 +4,7 @@ import type { Attempt } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import { NotServed } from '../instruments/harness/entry.ts';
 import { callsOf, entryIn } from '../instruments/harness/sampler.ts';
-import { hasData, keyOf, type Point } from '../instruments/trace/call.ts';
+import { type Call, hasData, keyOf } from '../instruments/trace/call.ts';
 import { isTurn } from '../instruments/trace/unscheduled.ts';
 import { WAITS } from '../instruments/trace/waits.ts';
 import type { Context } from './attempts/context.ts';
@@ -12,7 +12,7 @@ import { requestOf } from './attempts/request.ts';
 import { holdBeside, nextRequest, someRead } from './faults/stall.ts';
 import type { AtCall, Kind } from './kind.ts';
 
-const isOutside = (call: Point): boolean =>
+const isOutside = (call: Call): boolean =>
   traitsOf(call.protocol).effect === 'sends' &&
   !traitsOf(call.protocol).isBroker &&
   !isTurn(call) &&
@@ -45,30 +45,30 @@ export const unansweredCall: Kind<AtCall, { isUnfit: boolean }> = {
       const attempt = context.verifier.checked(() => findStall(context, point), false);
       const found = await attempt().catch((thrown) => (thrown instanceof NotServed ? null : Promise.reject(thrown)));
       // Races judge all else that two requests do to each other.
-      return found && { ...found, alarms: found.alarms.filter(({ rule }) => rule === 'stalled-work') };
+      return found && { ...found, violations: found.violations.filter(({ rule }) => rule === 'stalled-work') };
     },
   }),
 };
 
-async function findStall(context: Context, point: Point): Promise<Attempt | null> {
+async function findStall(context: Context, point: Call): Promise<Attempt | null> {
   const { plain, log, learnt, requester } = context;
   const ofRead = await holdBeside(context, point, someRead);
-  const isReadStalled = ofRead !== null && ofRead.alarms.length > 0;
+  const isReadStalled = ofRead !== null && ofRead.violations.length > 0;
   const other = isReadStalled ? someRead : nextRequest;
   const found = isReadStalled ? ofRead : await holdBeside(context, point, other);
-  if (found === null || found.alarms.length === 0) return found;
+  if (found === null || found.violations.length === 0) return found;
   if (!point.isOfJob && !found.wasAnswered && !ofRead?.wasAnswered) {
     // A server with one thread, as in development, waits behind a call to its store just as well.
     const control = callsOf(plain).find((call) => !call.isOfJob && !isOutside(call));
     if (!control || !(await holdBeside(context, control, other))?.wasAnswered) {
       log.leaveOut(`stalls behind ${point.dependency}`, `${point.caller} was not seen to serve two requests at once`);
-      return { ...found, alarms: [] };
+      return { ...found, violations: [] };
     }
   }
   // The call's own timeout gets the time to end the stall, once.
   const wait = `answer ${entryIn(plain).name} ${keyOf(point)}`;
   if (learnt.waitedOut.has(wait)) return found;
   const lasting = await holdBeside(context, point, other, requester.withinMs + WAITS.stall.marginMs);
-  if (lasting?.alarms.length) learnt.waitedOut.add(wait);
+  if (lasting?.violations.length) learnt.waitedOut.add(wait);
   return lasting;
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { followsSort } from '../instruments/code/plumbing.ts';
-import { foreignKeys, statements } from '../testing/probes.ts';
+import { foreignKeys, statements } from '../testing/replays.ts';
 import { unsortedLoopsIn } from './unsorted-locks.ts';
 
 const LINES = 'select item from lines where cart = ?';

@@ -3,14 +3,14 @@ import { nameOfCall } from '../cases/case-id.ts';
 import { callSteps, requestStep, responseStep } from '../cases/steps.ts';
 import { callsOf } from '../instruments/harness/sampler.ts';
 import type { ForeignKey } from '../instruments/state/stores.ts';
-import { countOf, isAmong, isSameTable, keyOf, type Point } from '../instruments/trace/call.ts';
+import { type Call, countOf, isAmong, isSameTable, keyOf } from '../instruments/trace/call.ts';
 import { firstLocksIn, tableLockedBy, transactionsIn } from '../instruments/trace/locks.ts';
 import { requestOf } from './attempts/request.ts';
 import type { Kind } from './kind.ts';
 
 /** A statement that locks one row after another, in the order of the rows of `source` that refer to them. */
 export interface Loop {
-  readonly lock: Point;
+  readonly lock: Call;
   readonly source: string;
 }
 
@@ -40,7 +40,7 @@ export const unsortedLocks: Kind<CaseSpec & { readonly loop: Loop }, { loops: re
       const { words } = execution;
       return {
         event: `${reply.entry.name} ran alone`,
-        alarms: [{ rule: 'unsorted-locks', subject: tableLockedBy(lock)!, lock, source }],
+        violations: [{ rule: 'unsorted-locks', subject: tableLockedBy(lock)!, lock, source }],
         lanes: [reply.entry.name],
         steps: [
           requestStep(0, reply, words),
@@ -56,7 +56,7 @@ export const unsortedLocks: Kind<CaseSpec & { readonly loop: Loop }, { loops: re
   }),
 };
 
-export function unsortedLoopsIn(calls: readonly Point[], foreignKeys: readonly ForeignKey[]): readonly Loop[] {
+export function unsortedLoopsIn(calls: readonly Call[], foreignKeys: readonly ForeignKey[]): readonly Loop[] {
   return transactionsIn(calls).flatMap((transaction) =>
     firstLocksIn(transaction).flatMap((lock): Loop | [] => {
       const table = tableLockedBy(lock)!;

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import type { Change } from '../instruments/state/stores.ts';
 import { rowOf } from '../testing/exchanges.ts';
-import { probeOn, rowsWith } from '../testing/probes.ts';
+import { replayOn, rowsWith } from '../testing/replays.ts';
 import { accessOf, type Conflict, conflictOf, haveCommonRow, ranked } from './conflicts.ts';
 
 const rows = rowsWith({ carts: [{ id: 1 }, { id: 2 }], users: [{ id: 7 }] }, 'lines.cart_id carts');
-const entry = (path: string, changes: readonly Change[], ...sql: string[]) => probeOn(rows, { path, sql, changes });
+const entry = (path: string, changes: readonly Change[], ...sql: string[]) => replayOn(rows, { path, sql, changes });
 const edit = (table: string, column: string, id = 1) => rowOf(table, { id, [column]: 0 }, { id, [column]: 1 }, `${id}`);
 
 const READ_CART = 'select id from carts where id = ?';

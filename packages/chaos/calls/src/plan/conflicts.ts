@@ -1,6 +1,6 @@
 import { groupsOf } from '@qflow/core';
 import type { Change } from '../instruments/state/stores.ts';
-import { type Point, plainTable } from '../instruments/trace/call.ts';
+import { type Call, plainTable } from '../instruments/trace/call.ts';
 import { isCrossedAt, lockOrdersIn, tableLockedBy, transactionsIn } from '../instruments/trace/locks.ts';
 import { changedCells } from './effects.ts';
 import type { Exchange } from './model/exchange.ts';
@@ -72,7 +72,7 @@ export function accessOf(exchange: Exchange): Access {
   const underLock = transactionsIn(all).flatMap((one) =>
     one.filter((_, at) => one.slice(0, at + 1).some(tableLockedBy)),
   );
-  const isFreeRead = (call: Point): boolean => call.kind === 'read' && !underLock.includes(call);
+  const isFreeRead = (call: Call): boolean => call.kind === 'read' && !underLock.includes(call);
   const lastWrite = calls.findLastIndex(({ kind }) => kind === 'write');
   const rewritten = calls.flatMap((call, place) => {
     const table = tableLockedBy(call);
@@ -105,7 +105,7 @@ export function accessOf(exchange: Exchange): Access {
 }
 
 /** The columns to which an UPDATE gives a value of the application. */
-const assignedBy = ({ shape }: Point): readonly string[] =>
+const assignedBy = ({ shape }: Call): readonly string[] =>
   /^update .*? set (.*?)(?: where |$)/.exec(shape)?.[1]?.match(/\w+(?= = \?)/g) ?? [];
 
 /** The number of the other's columns that a save would set back. A lost count outweighs them all, since nobody enters it again. */
@@ -196,7 +196,7 @@ export function haveCommonRow(one: Exchange, other: Exchange): boolean {
   );
 }
 
-function asksForOneRow(call: Point, { footprint }: Exchange): boolean {
+function asksForOneRow(call: Call, { footprint }: Exchange): boolean {
   const table = plainTable(call.touches[0]!);
   const keys = footprint?.namings.flatMap(({ row, column }) => (row.table === table ? column.toLowerCase() : [])) ?? [];
   return call.touches.length === 1 && conditionWordsOf(call).some((word) => ['id', '_id', ...keys].includes(word));

@@ -9,10 +9,10 @@ import { isWeak, type Path } from './paths.ts';
  * Of the entries of other tests, so many are tried for one path, and so many are raced. Of the first ones that do not meet its rows,
  * so many get a try in their own tests.
  */
-export const MOST_LOANS = { tried: 8, raced: 3, turned: 2 };
+export const MOST_CROSS_TEST_PAIRS = { tried: 8, raced: 3, turned: 2 };
 
 /** Two paths of different tests. The entry of `other` is tried in the test of `owner`, with the ids and the login of that test. */
-export interface Loan {
+export interface CrossTestPair {
   readonly owner: Path;
   readonly other: Path;
   /** Absent where the plan only counts it: it lies beyond the bound, or neither test can make the other's call. */
@@ -24,9 +24,13 @@ export interface Loan {
  * @param haveMet within one test
  * @param isBothWays the case of `--case` may come from a run in which the other path was the owner
  */
-export function loansIn(observed: Observed, haveMet: (one: Write, other: Write) => boolean, isBothWays: boolean) {
+export function crossTestPairsIn(
+  observed: Observed,
+  haveMet: (one: Write, other: Write) => boolean,
+  isBothWays: boolean,
+) {
   const { paths, traffic } = observed;
-  const ranks = new Map(traffic.tape.map((one, rank) => [one, rank]));
+  const ranks = new Map(traffic.exchanges.map((one, rank) => [one, rank]));
   const byNeeds = (one: Path, other: Path): number => onlyAdds(one) - onlyAdds(other) || idsIn(one) - idsIn(other);
   const all = paths.all
     .filter((path) => !isWeak(path) && !paths.isSkipped(path.sample))
@@ -53,10 +57,11 @@ export function loansIn(observed: Observed, haveMet: (one: Write, other: Write) 
     const possible = ranked(pairs, ({ other }) => other.endpoint.name).filter(({ other }) => mayBorrow(owner, other));
     // Most entries read what some other one writes, and few suffer from it.
     const furtherReads = possible.filter((one) => one.conflict.reason === 'read').slice(1);
-    const tried = possible.filter((one) => !furtherReads.includes(one)).slice(0, MOST_LOANS.tried);
-    return [...new Set([...tried, ...pairs])].map((pair, turn): Loan => {
+    const tried = possible.filter((one) => !furtherReads.includes(one)).slice(0, MOST_CROSS_TEST_PAIRS.tried);
+    return [...new Set([...tried, ...pairs])].map((pair, turn): CrossTestPair => {
       const { other, conflict } = pair;
-      const mayTurn = turn < MOST_LOANS.turned && isLikely(conflict) && mayBorrow(other, owner) && !isBothWays;
+      const mayTurn =
+        turn < MOST_CROSS_TEST_PAIRS.turned && isLikely(conflict) && mayBorrow(other, owner) && !isBothWays;
       return { owner, other, ...(turn < tried.length && { tries: mayTurn ? 'both ways' : 'one way' }) };
     });
   });

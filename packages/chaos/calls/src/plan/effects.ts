@@ -39,17 +39,17 @@ export class Effects {
   readonly #stamps: ReadonlySet<string>;
   readonly #hasDatabase: boolean;
 
-  constructor(tape: readonly Exchange[], { hasDatabase = true, isOfBackground }: Surroundings) {
+  constructor(exchanges: readonly Exchange[], { hasDatabase = true, isOfBackground }: Surroundings) {
     const isOwn = (exchange: Exchange, { table, expires }: Change): boolean =>
       isAmong(tableOf({ subject: table }), exchange.writes) || !(expires || isOfBackground?.(table, exchange));
     const all = new Map(
-      tape.map((one) => [
+      exchanges.map((one) => [
         one,
         withKeylessUpdates(one.changes.filter((change) => isOwn(one, change))).flatMap(partsOfChange),
       ]),
     );
     const reads = groupsOf(
-      tape.filter(({ isRead }) => isRead),
+      exchanges.filter(({ isRead }) => isRead),
       ({ endpoint }) => endpoint,
     );
     const ofReads = reads.flatMap((same) => [

@@ -4,7 +4,7 @@ import { isSameTable } from '../instruments/trace/call.ts';
 import type { Exchange, Write } from './model/exchange.ts';
 import { isSuccess } from './model/exchange.ts';
 import { mayOnlyQuery } from './model/invocation.ts';
-import type { Obstacle } from './model/untested.ts';
+import type { UntestedReason } from './model/untested.ts';
 
 /** Reads are looked for among so many requests on either side of a write. */
 const NEAR = 40;
@@ -18,7 +18,7 @@ export interface Endpoint {
 }
 
 /** The reason why no recorded request of an endpoint can stand for it. */
-export function obstacleIn({ name, exchanges }: Endpoint): Obstacle {
+export function untestedReasonIn({ name, exchanges }: Endpoint): UntestedReason {
   const { gap } = exchanges.find((one) => one.gap) ?? {};
   if (gap !== undefined) return { cause: 'unseen', unseen: { operation: name, ...gap } };
   const successes = exchanges.filter(isSuccess);
@@ -40,7 +40,7 @@ const writtenByMost = (exchanges: readonly Exchange[]): readonly string[] =>
 
 /** Exchanges in their order, with their meaning. */
 export class Traffic {
-  readonly tape: readonly Exchange[];
+  readonly exchanges: readonly Exchange[];
   /** By name. */
   readonly endpoints: readonly Endpoint[];
   /** Endpoints that only query, although their method is POST. */
@@ -53,20 +53,27 @@ export class Traffic {
    * @param exceedsRead whether a request writes, whatever its method says
    * @param isNeeded whether a write that reports an error takes a path, although others of its endpoint report none
    */
-  constructor(tape: readonly Exchange[], exceedsRead: (exchange: Exchange) => boolean, isNeeded = (_: Write) => false) {
-    this.tape = tape;
+  constructor(
+    exchanges: readonly Exchange[],
+    exceedsRead: (exchange: Exchange) => boolean,
+    isNeeded = (_: Write) => false,
+  ) {
+    this.exchanges = exchanges;
     this.#isNeeded = isNeeded;
     this.#exceedsRead = exceedsRead;
     const writingReads = new Set(
-      tape.flatMap((one) => (one.isRead && isSuccess(one) && exceedsRead(one) ? one.endpoint : [])),
+      exchanges.flatMap((one) => (one.isRead && isSuccess(one) && exceedsRead(one) ? one.endpoint : [])),
     );
     const onlyReads = ({ isRead, endpoint }: Exchange): boolean => isRead && !writingReads.has(endpoint);
-    const changed = [...new Set(tape.flatMap(({ changes }) => changes.map(({ table }) => table)))];
+    const changed = [...new Set(exchanges.flatMap(({ changes }) => changes.map(({ table }) => table)))];
     // Such a statement is like CREATE TABLE IF NOT EXISTS.
-    const withoutEffect = writtenByMost(tape).filter((table) => !changed.some((one) => isSameTable(one, table)));
-    this.#writtenByReads = [...writtenByMost(tape.filter(onlyReads)), ...(changed.length > 0 ? withoutEffect : [])];
+    const withoutEffect = writtenByMost(exchanges).filter((table) => !changed.some((one) => isSameTable(one, table)));
+    this.#writtenByReads = [
+      ...writtenByMost(exchanges.filter(onlyReads)),
+      ...(changed.length > 0 ? withoutEffect : []),
+    ];
     const groups = groupsOf(
-      tape.filter((one) => !onlyReads(one)),
+      exchanges.filter((one) => !onlyReads(one)),
       ({ endpoint }) => endpoint,
     );
     const onlyQueries = (group: readonly Exchange[]): boolean =>
@@ -108,7 +115,7 @@ export class Traffic {
   /** The recorded reads that most likely show a write: the next one, which a cache may serve, and the nearest that queries most of its tables. */
   readsOf(write: Exchange): readonly Exchange[] {
     const tables = this.tablesOf(write);
-    const near = this.tape
+    const near = this.exchanges
       .slice(Math.max(0, write.place - NEAR), write.place + NEAR)
       .filter((one) => this.isRead(one) && !(write.isRead && this.isWrite(one)));
     const scoreOf = ({ touches, place }: Exchange): number =>

@@ -4,7 +4,7 @@ import { kinds } from '../kinds/catalogue.ts';
 import type { Outline, Suite } from '../kinds/kind.ts';
 import { outlineOf } from '../kinds/kind.ts';
 import type { PairOutline } from '../kinds/races/holds.ts';
-import { MOST_LOANS } from './cross-test-pairs.ts';
+import { MOST_CROSS_TEST_PAIRS } from './cross-test-pairs.ts';
 import type { Job } from './jobs.ts';
 import type { Exchange } from './model/exchange.ts';
 import { isSuccess } from './model/exchange.ts';
@@ -60,7 +60,7 @@ export function forecastOfJob(
   const pairs = [
     ...(hasOwnCases ? [pairOf([sample, sample], [0])] : []),
     ...pairings.map(({ alternatives: [one] }) => pairOf([one!.first, one!.second], [0, 1])),
-    ...borrowings.slice(0, MOST_LOANS.raced).map(({ donor }) => pairOf([sample, donor], [0, 1])),
+    ...borrowings.slice(0, MOST_CROSS_TEST_PAIRS.raced).map(({ donor }) => pairOf([sample, donor], [0, 1])),
   ];
   const outline = { ...outlineOf(application, sample.endpoint, sample.calls), ...reads, pairs };
   const pace = { originMs: OVERHEAD_MS, requestsMs: OVERHEAD_MS + sample.tookMs };

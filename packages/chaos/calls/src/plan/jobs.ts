@@ -1,5 +1,5 @@
 import { groupsOf } from '@qflow/core';
-import { type Loan, MOST_LOANS } from './cross-test-pairs.ts';
+import { type CrossTestPair, MOST_CROSS_TEST_PAIRS } from './cross-test-pairs.ts';
 import type { Exchange, Write } from './model/exchange.ts';
 import type { Pairing } from './partners.ts';
 import type { Path } from './paths.ts';
@@ -49,15 +49,17 @@ const NO_PAST: Past = {
   isLost: () => false,
 };
 
-const keyOf = ({ owner, other }: Loan): string => `${owner.title}\n${other.title}`;
+const keyOf = ({ owner, other }: CrossTestPair): string => `${owner.title}\n${other.title}`;
 
-const turned = ({ owner, other }: Loan): Loan => ({ owner: other, other: owner });
+const turned = ({ owner, other }: CrossTestPair): CrossTestPair => ({ owner: other, other: owner });
 
 /** The numbers of pairs with entries of other tests: all, those that have met no common row, and those without a try. */
-export function countLoans({ loans }: Plan, borrowings: Past['borrowings']) {
-  const outcomes = loans.map((loan) => borrowings.get(keyOf(turned(loan))) ?? borrowings.get(keyOf(loan)));
+export function countCrossTestPairs({ crossTestPairs }: Plan, borrowings: Past['borrowings']) {
+  const outcomes = crossTestPairs.map(
+    (crossTestPair) => borrowings.get(keyOf(turned(crossTestPair))) ?? borrowings.get(keyOf(crossTestPair)),
+  );
   const count = (wanted: boolean | undefined): number => outcomes.filter((one) => one === wanted).length;
-  return { all: loans.length, apart: count(false), untried: count(undefined) };
+  return { all: crossTestPairs.length, apart: count(false), untried: count(undefined) };
 }
 
 /** The first request of a path that no job has tried. Undefined where the path has its verdict, or has had its tries. */
@@ -89,25 +91,30 @@ export function jobsOf(plan: Plan, past: Past = NO_PAST): readonly Job[] {
       }),
     );
 
-  function jobOf(loan: Loan, room: number): Job | [] {
-    const { owner, other } = loan;
-    const key = keyOf(loan);
+  function jobOf(crossTestPair: CrossTestPair, room: number): Job | [] {
+    const { owner, other } = crossTestPair;
+    const key = keyOf(crossTestPair);
     const sample = due.get(owner) ?? past.samples.get(owner.title)?.at(-1) ?? owner.sample;
     if (room <= 0 || past.borrowings.has(key) || past.isLost(sample)) return [];
     return { ...nothing, path: owner, sample, at: sample, borrowings: [{ key, donor: other.sample, room }] };
   }
-  const loans = plan.loans.filter(({ owner, other, tries }) => tries && mayRace(owner) && mayRace(other));
-  const ofLoans = groupsOf(loans, ({ owner }) => owner.title).flatMap((all) => {
-    const room = MOST_LOANS.raced - all.filter((loan) => past.borrowings.get(keyOf(loan))).length;
-    return all.flatMap((loan) => jobOf(loan, room));
+  const crossTestPairs = plan.crossTestPairs.filter(
+    ({ owner, other, tries }) => tries && mayRace(owner) && mayRace(other),
+  );
+  const ofCrossTestPairs = groupsOf(crossTestPairs, ({ owner }) => owner.title).flatMap((all) => {
+    const room =
+      MOST_CROSS_TEST_PAIRS.raced - all.filter((crossTestPair) => past.borrowings.get(keyOf(crossTestPair))).length;
+    return all.flatMap((crossTestPair) => jobOf(crossTestPair, room));
   });
   // These take no room from the other's own partners, since the order of the jobs would then decide on those.
-  const ofTurned = loans
-    .filter((loan) => loan.tries === 'both ways' && past.borrowings.get(keyOf(loan)) === false)
-    .flatMap((loan) => jobOf(turned(loan), Number.POSITIVE_INFINITY));
+  const ofTurned = crossTestPairs
+    .filter(
+      (crossTestPair) => crossTestPair.tries === 'both ways' && past.borrowings.get(keyOf(crossTestPair)) === false,
+    )
+    .flatMap((crossTestPair) => jobOf(turned(crossTestPair), Number.POSITIVE_INFINITY));
 
   const placeOf = ({ sample, at }: Job): string => `${sample.place} ${at.place}`;
-  return groupsOf([...own, ...ofPairings, ...ofLoans, ...ofTurned], placeOf).map((parts) => ({
+  return groupsOf([...own, ...ofPairings, ...ofCrossTestPairs, ...ofTurned], placeOf).map((parts) => ({
     ...parts[0]!,
     pairings: parts.flatMap(({ pairings }) => pairings),
     borrowings: parts.flatMap(({ borrowings }) => borrowings),

@@ -2,7 +2,7 @@ import type { EndpointResult, KnownTraffic, PathResult } from '@qflow/core';
 import type { ForeignKey } from '../instruments/state/stores.ts';
 import type { Traffic } from './endpoints.ts';
 import type { Exchange } from './model/exchange.ts';
-import type { Obstacle } from './model/untested.ts';
+import type { UntestedReason } from './model/untested.ts';
 import type { Usage } from './noise.ts';
 import type { Path, Paths } from './paths.ts';
 
@@ -20,7 +20,7 @@ export interface Untestable {
   readonly planned: Planned;
   readonly isSkipped: boolean;
   /** Absent where it may still get a path. */
-  readonly obstacle: Obstacle | undefined;
+  readonly untestedReason: UntestedReason | undefined;
 }
 
 /** All that a source has shown. */

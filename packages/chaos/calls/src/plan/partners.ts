@@ -1,10 +1,10 @@
 import { groupsOf } from '@qflow/core';
-import { type Loan, loansIn } from './cross-test-pairs.ts';
+import { type CrossTestPair, crossTestPairsIn } from './cross-test-pairs.ts';
 import type { Filter } from './filter.ts';
 import type { Exchange, Write } from './model/exchange.ts';
 import type { Observed } from './observed.ts';
 import { isWeak, type Path } from './paths.ts';
-import { type Meeting, meetingsIn } from './request-pairs.ts';
+import { type RequestPair, requestPairsIn } from './request-pairs.ts';
 
 /** Two requests that have followed each other, and the place where they race. */
 export interface Pairing {
@@ -16,13 +16,13 @@ export interface Pairing {
   /** The request before which they run. */
   readonly at: Exchange;
   /** The first one that replays is raced. */
-  readonly alternatives: readonly Meeting[];
+  readonly alternatives: readonly RequestPair[];
 }
 
 export interface Partners {
   readonly pairings: readonly Pairing[];
   /** Those of each owner are in the order in which they are tried. */
-  readonly loans: readonly Loan[];
+  readonly crossTestPairs: readonly CrossTestPair[];
 }
 
 const pairKey = (kinds: readonly string[]): string => kinds.toSorted().join('\n');
@@ -31,33 +31,33 @@ const pairKey = (kinds: readonly string[]): string => kinds.toSorted().join('\n'
 export function partnersIn(observed: Observed, due: readonly Path[], filter: Filter): Partners {
   const { paths, sequences, foreignKeys, traffic } = observed;
   const kindOf = (one: Exchange): string => `${one.endpoint} ${paths.of(one)?.id}`;
-  const keyOf = ({ first, second }: Meeting): string => pairKey([kindOf(first), kindOf(second)]);
+  const keyOf = ({ first, second }: RequestPair): string => pairKey([kindOf(first), kindOf(second)]);
   const found = sequences
-    .flatMap((sequence) => meetingsIn(sequence, foreignKeys, kindOf))
+    .flatMap((sequence) => requestPairsIn(sequence, foreignKeys, kindOf))
     .map((all) => ({
       nearest: all[0]!,
       all: all.filter(({ first, second }) => ![first, second].some(paths.isSkipped)),
     }))
     .filter(({ all }) => all.length > 0);
 
-  if (traffic.tape.every(({ test }) => test === undefined)) {
+  if (traffic.exchanges.every(({ test }) => test === undefined)) {
     // Any path can replay a recorded pair. The later one does, when the controls of both are known.
     const pairings = found.flatMap(({ nearest, all }): Pairing | [] => {
       const both = [nearest.first, nearest.second].map(paths.nearestTo);
       const path = due.findLast((one) => both.includes(one));
       return path ? { key: keyOf(nearest), path, sample: path.sample, at: path.sample, alternatives: all } : [];
     });
-    return { pairings, loans: [] };
+    return { pairings, crossTestPairs: [] };
   }
 
-  const all = found.flatMap(({ all: meetings }): Pairing | [] => {
-    const [{ first, second }] = meetings as [Meeting];
+  const all = found.flatMap(({ all: requestPairs }): Pairing | [] => {
+    const [{ first, second }] = requestPairs as [RequestPair];
     // A refusal races with the write that has caused it.
     const sample = paths.of(second) ? (second as Write) : first;
     const path = paths.of(sample);
     if (path === undefined || !paths.of(first) || isWeak(paths.of(first)!)) return [];
-    const alternatives = meetings.filter((one) => one.second === second);
-    return { key: keyOf(meetings[0]!), path, sample, at: second, alternatives };
+    const alternatives = requestPairs.filter((one) => one.second === second);
+    return { key: keyOf(requestPairs[0]!), path, sample, at: second, alternatives };
   });
   const pairings = nearestOfEach(observed, filter.only ? all.filter(({ path }) => due.includes(path)) : all);
   const keys = new Set(pairings.map(({ key }) => key));
@@ -69,7 +69,7 @@ export function partnersIn(observed: Observed, due: readonly Path[], filter: Fil
       ...pairings.filter(({ path, alternatives: [one] }) => isWanted(path, [one!.first, one!.second])),
       ...limitsIn(observed, due, filter),
     ],
-    loans: loansIn(observed, haveMet, filter.only !== undefined).filter(({ owner, other }) =>
+    crossTestPairs: crossTestPairsIn(observed, haveMet, filter.only !== undefined).filter(({ owner, other }) =>
       isWanted(owner, [owner.sample, other.sample]),
     ),
   };
@@ -81,15 +81,15 @@ function limitsIn({ limits = [], paths }: Observed, due: readonly Path[], { only
     const last = limits.find((one): one is Write => paths.of(one) === path);
     // The case of `--case` may come from a run in which another test stood for the path.
     if (last === undefined || (last === path.sample && only === undefined)) return [];
-    const meeting = { first: last, second: last, why: 'duplicate', isAtLimit: true } as const;
-    return { key: `limit ${path.title}`, path, sample: last, at: last, alternatives: [meeting] };
+    const requestPair = { first: last, second: last, why: 'duplicate', isAtLimit: true } as const;
+    return { key: `limit ${path.title}`, path, sample: last, at: last, alternatives: [requestPair] };
   });
 }
 
 /** One test for each pair. A test that stands for the path anyway spares a second set of references. */
 function nearestOfEach({ traffic }: Observed, all: readonly Pairing[]): readonly Pairing[] {
   const isApart = ({ path, at }: Pairing): number => Number(at !== path.sample);
-  const ranks = new Map(traffic.tape.map((one, rank) => [one, rank]));
+  const ranks = new Map(traffic.exchanges.map((one, rank) => [one, rank]));
   const ranked = all.toSorted(
     (one, other) => isApart(one) - isApart(other) || ranks.get(one.at)! - ranks.get(other.at)!,
   );

@@ -3,15 +3,15 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { identitiesOf } from '../cases/case-id.ts';
 import { samplesOfTraffic } from '../sources/traffic/samples.ts';
-import { tapeOf } from '../testing/exchanges.ts';
+import { exchangesOf } from '../testing/exchanges.ts';
 import { Effects } from './effects.ts';
 import { Traffic } from './endpoints.ts';
 import { type Choice, Paths } from './paths.ts';
 
 function pathsOf(lines: readonly string[], choice: Choice = {}) {
-  const tape = tapeOf(...lines);
-  const effects = new Effects(tape, {});
-  return new Paths(new Traffic(tape, (one) => effects.exceedsRead(one)), effects, samplesOfTraffic(choice), []);
+  const exchanges = exchangesOf(...lines);
+  const effects = new Effects(exchanges, {});
+  return new Paths(new Traffic(exchanges, (one) => effects.exceedsRead(one)), effects, samplesOfTraffic(choice), []);
 }
 
 const effectsOf = (lines: readonly string[]) =>

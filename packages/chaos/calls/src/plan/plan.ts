@@ -1,5 +1,5 @@
 import type { Filter } from './filter.ts';
-import type { Obstacle } from './model/untested.ts';
+import type { UntestedReason } from './model/untested.ts';
 import type { Observed, Planned } from './observed.ts';
 import { type Partners, partnersIn } from './partners.ts';
 import type { Path } from './paths.ts';
@@ -10,7 +10,7 @@ export interface Row {
   readonly planned: Planned;
   readonly cause: ReturnType<Filter['causeFor']>;
   readonly path?: Path;
-  readonly obstacle?: Obstacle | undefined;
+  readonly untestedReason?: UntestedReason | undefined;
 }
 
 export interface Plan extends Partners {
@@ -26,8 +26,8 @@ export function planOf(observed: Observed, filter: Filter): Plan {
     const cause = filter.causeFor(title, sample.endpoint, observed.paths.isSkipped(sample));
     return { title, planned: observed.plannedOf(path), cause, path };
   });
-  const others = observed.untestable.map(({ title, planned, isSkipped, obstacle }): Row => {
-    return { title, planned, cause: filter.causeFor(title, planned.endpoint.name, isSkipped), obstacle };
+  const others = observed.untestable.map(({ title, planned, isSkipped, untestedReason }): Row => {
+    return { title, planned, cause: filter.causeFor(title, planned.endpoint.name, isSkipped), untestedReason };
   });
   const paths = ofPaths.flatMap(({ cause, path }) => (cause === 'cut-short' ? path! : []));
   return { rows: [...others, ...ofPaths], paths, ...partnersIn(observed, paths, filter) };

@@ -1,7 +1,7 @@
 import { groupsOf } from '@qflow/core';
 import { describeForecast, type Forecast, sumOf } from './forecast.ts';
 import { type Job, jobsOf } from './jobs.ts';
-import type { Obstacle } from './model/untested.ts';
+import type { UntestedReason } from './model/untested.ts';
 import type { Observed } from './observed.ts';
 import type { Plan, Row } from './plan.ts';
 
@@ -9,7 +9,7 @@ interface Options {
   /** Such as `tests`. */
   readonly source: string;
   forecastOf(job: Job): Forecast;
-  whyUntested(obstacle: Obstacle): string;
+  whyUntested(untestedReason: UntestedReason): string;
   /** So many jobs get a core at once. */
   readonly cores?: number;
   /** Further work, each with its line. */
@@ -26,9 +26,10 @@ export function previewOf(observed: Observed, plan: Plan, options: Options) {
   const { source, cores = 1, others = [], remarks = [] } = options;
   const jobs = jobsOf(plan).map((job) => ({ ...job, forecast: options.forecastOf(job) }));
 
-  function textOf({ cause, path, obstacle }: Row): string {
+  function textOf({ cause, path, untestedReason }: Row): string {
     if (cause === 'skip') return 'skipped';
-    if (path === undefined) return obstacle ? `untested: ${options.whyUntested(obstacle)}` : 'not replayed in time';
+    if (path === undefined)
+      return untestedReason ? `untested: ${options.whyUntested(untestedReason)}` : 'not replayed in time';
     const own = jobs.filter((job) => job.path === path);
     const forecast = sumOf(own.map((job) => job.forecast));
     if (forecast.cases === 0) return WITHOUT_CASE;

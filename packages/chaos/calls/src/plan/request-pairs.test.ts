@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { tapeOf } from '../testing/exchanges.ts';
+import { exchangesOf } from '../testing/exchanges.ts';
 import { Traffic } from './endpoints.ts';
-import { meetingsIn } from './request-pairs.ts';
+import { requestPairsIn } from './request-pairs.ts';
 
-const trafficOf = (...lines: readonly string[]) => new Traffic(tapeOf(...lines), () => false);
+const trafficOf = (...lines: readonly string[]) => new Traffic(exchangesOf(...lines), () => false);
 
 test.each([
   [
@@ -32,7 +32,7 @@ test.each([
   ],
 ])('the pairs of %s', (_, lines, pairs) => {
   expect(
-    meetingsIn(trafficOf(...lines), [])
+    requestPairsIn(trafficOf(...lines), [])
       .flat()
       .map(({ first, second, why }) => `${first.place} ${second.place} ${why}`),
   ).toEqual(pairs);
@@ -45,7 +45,7 @@ test.each([
   const traffic = trafficOf(`POST /a 200 +notes:1 ~${table}:1`, `POST /b 200 +tags:1 ~${table}:1`);
 
   expect(
-    meetingsIn(traffic, [])
+    requestPairsIn(traffic, [])
       .flat()
       .map((one) => [one.why, one.isInRecords]),
   ).toEqual([['same row', isInRecords]]);
@@ -59,11 +59,11 @@ test('a POST that only queries is a read, and one without any call stays an endp
 });
 
 test('a statement that every request makes, and that changes nothing, turns no query into a write', () => {
-  const { tape } = trafficOf('POST /get 200 ?teams', 'POST /add 200 +teams:1');
+  const { exchanges } = trafficOf('POST /get 200 ?teams', 'POST /add 200 +teams:1');
 
   expect(
     new Traffic(
-      tape.map((one) => ({ ...one, writes: ['versions', ...one.writes] })),
+      exchanges.map((one) => ({ ...one, writes: ['versions', ...one.writes] })),
       () => false,
     ).queries,
   ).toEqual(['POST /get']);
@@ -72,5 +72,5 @@ test('a statement that every request makes, and that changes nothing, turns no q
 test('the refusal of a POST that only queries races nothing', () => {
   const traffic = trafficOf('POST /users 201 +users:1', 'POST /login 200 ?users', 'POST /login 401 ?users');
 
-  expect([traffic.queries, meetingsIn(traffic, [])]).toEqual([['POST /login'], []]);
+  expect([traffic.queries, requestPairsIn(traffic, [])]).toEqual([['POST /login'], []]);
 });

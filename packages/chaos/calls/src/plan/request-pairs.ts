@@ -24,7 +24,7 @@ export const COPIES = {
 export type Copy = keyof typeof COPIES;
 
 /** Two recorded requests that are worth a race. Both are sent from the checkpoint before the first. */
-export interface Meeting {
+export interface RequestPair {
   readonly first: Write;
   readonly second: Exchange;
   readonly why: 'same row' | 'parent and child' | 'refusal' | 'common row' | Copy;
@@ -46,17 +46,17 @@ function dataOf(write: Write, traffic: Traffic): readonly Row[] {
 }
 
 /** @param links the pairs of rows by which two requests meet */
-const relevanceOf = (links: readonly (readonly Row[])[]): Pick<Meeting, 'isInRecords'> =>
+const relevanceOf = (links: readonly (readonly Row[])[]): Pick<RequestPair, 'isInRecords'> =>
   links.every((rows) => rows.some(({ isRecord }) => isRecord)) ? { isInRecords: true } : {};
 
 /** Where only some pairs are tested, those that meet in data come first. */
-export const byRelevance = (one: Pick<Meeting, 'isInRecords'>, other: Pick<Meeting, 'isInRecords'>): number =>
+export const byRelevance = (one: Pick<RequestPair, 'isInRecords'>, other: Pick<RequestPair, 'isInRecords'>): number =>
   Number(one.isInRecords === true) - Number(other.isInRecords === true);
 
 /** The later writes that change a row of this one, the nearest first. `isNew`: this one has added that row. */
-export function sequelsIn(traffic: Traffic, first: Write) {
+export function followUpsIn(traffic: Traffic, first: Write) {
   const own = new Map(dataOf(first, traffic).map((row) => [idOf(row), row]));
-  return traffic.tape
+  return traffic.exchanges
     .slice(first.place + 1)
     .filter(traffic.isWrite)
     .slice(0, FARTHEST)
@@ -71,17 +71,17 @@ export function sequelsIn(traffic: Traffic, first: Write) {
 }
 
 /** Lists of alternatives: the first of each list that replays is raced. @param kindOf one pair stands for all of the same two kinds */
-export function meetingsIn(
+export function requestPairsIn(
   traffic: Traffic,
   foreignKeys: readonly ForeignKey[],
   kindOf = ({ endpoint }: Exchange) => endpoint,
-): readonly (readonly Meeting[])[] {
-  const writes = traffic.tape.filter(traffic.isWrite);
+): readonly (readonly RequestPair[])[] {
+  const writes = traffic.exchanges.filter(traffic.isWrite);
   const rowsOf = new Map(writes.map((write) => [write, dataOf(write, traffic)]));
-  const groups = new Map<string, Meeting[]>();
-  function add(key: string, meeting: Meeting): void {
+  const groups = new Map<string, RequestPair[]>();
+  function add(key: string, requestPair: RequestPair): void {
     if (!groups.has(key)) groups.set(key, []);
-    groups.get(key)!.push(meeting);
+    groups.get(key)!.push(requestPair);
   }
 
   for (const [at, first] of writes.entries()) {
@@ -107,17 +107,17 @@ export function meetingsIn(
         ['parent and child', [...orphansOf(first, second), ...orphansOf(second, first)]],
         ['same row', shared],
       ] as const;
-      const [meeting] = reasons
-        .flatMap(([why, links]): Meeting[] =>
+      const [requestPair] = reasons
+        .flatMap(([why, links]): RequestPair[] =>
           links.length === 0 ? [] : [{ first, second, why, ...relevanceOf(links) }],
         )
         .sort(byRelevance);
-      if (meeting && !isRepeat(first.invocation, second.invocation))
-        add([first, second].map(kindOf).sort().join('\n'), meeting);
+      if (requestPair && !isRepeat(first.invocation, second.invocation))
+        add([first, second].map(kindOf).sort().join('\n'), requestPair);
     }
   }
-  const distanceOf = ({ first, second, why }: Meeting): number =>
-    second.place - first.place + (why === 'same row' ? traffic.tape.length : 0);
+  const distanceOf = ({ first, second, why }: RequestPair): number =>
+    second.place - first.place + (why === 'same row' ? traffic.exchanges.length : 0);
   const nearest = [...groups.values()].map((group) =>
     group.sort((one, other) => byRelevance(one, other) || distanceOf(one) - distanceOf(other)).slice(0, CANDIDATES),
   );
@@ -129,9 +129,9 @@ function refusalsIn(
   traffic: Traffic,
   writes: readonly Write[],
   kindOf: (exchange: Exchange) => string,
-): readonly (readonly Meeting[])[] {
-  const groups = new Map<string, readonly Meeting[]>();
-  for (const second of traffic.tape) {
+): readonly (readonly RequestPair[])[] {
+  const groups = new Map<string, readonly RequestPair[]>();
+  for (const second of traffic.exchanges) {
     const { response, place, endpoint } = second;
     if (traffic.endpointOf(second) === undefined || typeof response === 'string' || response.status >= 500) continue;
     if (response.status < 400 && (!response.reportsError || second.changes.length > 0)) continue;

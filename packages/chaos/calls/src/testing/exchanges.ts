@@ -21,7 +21,7 @@ function changeOf(word: string): Change {
  * `POST /a 200 +teams:1 ~users:2/cents/9/5 -tags:3 ?posts`: the rows that a request adds, changes and removes, and a table that it reads.
  * A changed row may have a column, with its value before and after.
  */
-export const tapeOf = (...lines: readonly string[]): readonly Exchange[] =>
+export const exchangesOf = (...lines: readonly string[]): readonly Exchange[] =>
   lines.map((line, place) => {
     const [method = '', url = '', status, ...words] = line.split(' ');
     const changes = words.filter((word) => !word.startsWith('?')).map(changeOf);

@@ -2,7 +2,7 @@ import { httpStatus } from '../engine/entries/http.ts';
 import { factOfRead, factsOf } from '../instruments/effects/facts.ts';
 import { Times } from '../instruments/effects/generated.ts';
 import type { Change } from '../instruments/state/stores.ts';
-import type { Point } from '../instruments/trace/call.ts';
+import type { Call } from '../instruments/trace/call.ts';
 
 /** Words that end in 0 are of an earlier run; any other has its last digit as its label. */
 export const word = (digit: string): string => `qc00000000000${digit}`;
@@ -25,12 +25,12 @@ export const read = (body: object, status = 200) =>
   factOfRead('the read', { ...httpStatus(status), body: JSON.stringify(body) }, names);
 
 /** Calls such as `begin`, `read cards`, `write cards` and `commit` on one connection, and `POST /charges`. */
-export function calls(...shapes: readonly string[]): readonly Point[] {
+export function calls(...shapes: readonly string[]): readonly Call[] {
   let written: string[] | undefined;
   return shapes.map((shape, id) => {
     const [verb, ...touches] = shape.split(' ');
     const isHttp = verb === 'POST';
-    const kind = (isHttp ? 'write' : verb) as Point['kind'];
+    const kind = (isHttp ? 'write' : verb) as Call['kind'];
     const writes = kind === 'commit' ? written! : kind === 'write' ? touches : [];
     written = kind === 'begin' ? [] : kind === 'commit' ? undefined : written?.concat(writes);
     const dependency = isHttp ? 'pay' : 'db';

@@ -27,8 +27,8 @@ const acknowledges = (usual: Verdict, { status, location, reportsError, hasNullP
 const parentOf = (path: string): string => path.replace(/(?<=.\/)[^/]+\/?$/, '*');
 
 /** The read by which a test has followed a write: the one that it has sent most often before its next write. */
-function pollAfter(write: Exchange, { tape, isRead }: Traffic): Exchange | undefined {
-  const later = tape.slice(write.place + 1);
+function pollAfter(write: Exchange, { exchanges, isRead }: Traffic): Exchange | undefined {
+  const later = exchanges.slice(write.place + 1);
   const end = later.findIndex((one) => !one.isRead && !isRead(one));
   const ids = [...(write.ids?.values() ?? [])];
   const scoreOf = (same: readonly Exchange[]): number =>
@@ -65,7 +65,7 @@ export class Replayer {
     const { traffic, paths } = this.#recording;
     const removes = (one: Exchange): boolean =>
       one.changes.some(({ after }) => after === undefined) && traffic.isWrite(one);
-    const reads = traffic.tape.filter((one) => traffic.isRead(one) && !paths.isSkipped(one) && !removes(one));
+    const reads = traffic.exchanges.filter((one) => traffic.isRead(one) && !paths.isSkipped(one) && !removes(one));
     const distinct = groupsOf(reads, ({ invocation }) => addressOfRead(invocation));
     return groupsOf(distinct, ([first]) => first!.endpoint)
       .flatMap((all) =>
@@ -131,7 +131,7 @@ export class Replayer {
   #writtenAt({ endpoint }: Exchange): readonly Written[] {
     const { traffic, instruments } = this.#recording;
     if (!this.#written.has(endpoint)) {
-      const all = traffic.tape.filter((one) => one.endpoint === endpoint);
+      const all = traffic.exchanges.filter((one) => one.endpoint === endpoint);
       this.#written.set(endpoint, writtenBy(all, instruments.stores.hasDatabase));
     }
     return this.#written.get(endpoint)!;

@@ -1,18 +1,18 @@
 import { groupsOf } from '@qflow/core';
-import type { Pair, Sequel, Subject, TwoItems } from '../../cases/subject.ts';
+import type { FollowUp, Pair, Subject, TwoItems } from '../../cases/subject.ts';
 import { alone, NotServed, type Read } from '../../instruments/harness/entry.ts';
 import { callsOf } from '../../instruments/harness/sampler.ts';
 import { hasData, queriesOf } from '../../instruments/trace/call.ts';
 import type { Outline } from '../../kinds/kind.ts';
 import type { Exchange, Write } from '../../plan/model/exchange.ts';
 import { isSuccess } from '../../plan/model/exchange.ts';
-import { byRelevance, COPIES, type Copy, type Meeting, sequelsIn } from '../../plan/request-pairs.ts';
+import { byRelevance, COPIES, type Copy, followUpsIn, type RequestPair } from '../../plan/request-pairs.ts';
 import { controlReplays } from './controls.ts';
 import type { Replayable } from './replayable.ts';
 import { Replayer } from './replayer.ts';
 
 /** For each path. */
-const MOST = { sequels: 3, searchedWrites: 20, heldReads: 2 };
+const MOST = { followUps: 3, searchedWrites: 20, heldReads: 2 };
 
 /** For a path that fails its controls. */
 interface Remedies {
@@ -40,13 +40,13 @@ export class Subjects {
     this.#dropsReads = dropsReads;
   }
 
-  /** @param meetings lists of alternatives */
-  of(sample: Write, meetings: readonly (readonly Meeting[])[]): Subject {
+  /** @param requestPairs lists of alternatives */
+  of(sample: Write, requestPairs: readonly (readonly RequestPair[])[]): Subject {
     const name = sample.endpoint;
     const { exchanges = [sample] } = this.#recording.traffic.endpointOf(sample) ?? {};
     const replayer = this.#replayer;
     const scenario = alone(replayer.entryOf(sample));
-    const others = () => this.pairsOf(meetings);
+    const others = () => this.pairsOf(requestPairs);
     return {
       name,
       scenario,
@@ -58,7 +58,7 @@ export class Subjects {
         yield { names: [name, 'its duplicate'], origin, entries: [...entries, ...entries], held: [0] };
         yield* others();
       },
-      sequels: () => this.#sequelsOf(sample),
+      followUps: () => this.#followUpsOf(sample),
       readsBeside: () => readsBeside(this.#recording, sample).map((read) => replayer.readOf(read, sample)),
       twoItems: () => this.#readsOfTwoItems(sample).map(([own, other]) => this.#twoItemsOf(sample, own, other)),
       read: () => this.#faultedRead(sample).map((read) => replayer.readOf(read, sample))[0],
@@ -86,21 +86,21 @@ export class Subjects {
   }
 
   /** One for each path that follows that of this write. A paused test has no later request yet, so there it is the second. */
-  #sequelsOf(write: Write): readonly Sequel[] {
+  #followUpsOf(write: Write): readonly FollowUp[] {
     const { traffic, paths } = this.#recording;
     const replayer = this.#replayer;
     const isPaused = write.test !== undefined;
     const titleOf = (one: Exchange): string => paths.of(one)?.title ?? one.endpoint;
-    const all = traffic.tape
+    const all = traffic.exchanges
       .filter(traffic.isWrite)
       .filter((one) => isPaused || titleOf(one) === titleOf(write))
       .slice(0, MOST.searchedWrites)
-      .flatMap((first) => sequelsIn(traffic, first))
+      .flatMap((first) => followUpsIn(traffic, first))
       .filter(({ first, second }) => (!isPaused || second === write) && ![first, second].some(paths.isSkipped))
       .sort((one, other) => one.second.place - one.first.place - (other.second.place - other.first.place))
       .sort(byRelevance);
     return groupsOf(all, ({ first, second }) => `${titleOf(first)} ${titleOf(second)}`)
-      .slice(0, MOST.sequels)
+      .slice(0, MOST.followUps)
       .map(([nearest]) => {
         const { first, second, isNew } = nearest!;
         const entries = [
@@ -130,7 +130,7 @@ export class Subjects {
       `${url} ${headers.authorization} ${headers.cookie}`;
     return traffic.readsOf(write).flatMap((own) => {
       if (!this.#replayer.isKept(own)) return [];
-      const other = traffic.tape.find(
+      const other = traffic.exchanges.find(
         (one) => one.endpoint === own.endpoint && isSuccess(one) && addressOf(one) !== addressOf(own),
       );
       return other && this.#owns(write, `races ${own.endpoint}`) ? [[own, other] as const] : [];
@@ -152,16 +152,16 @@ export class Subjects {
     };
   }
 
-  async *pairsOf(meetings: readonly (readonly Meeting[])[]): AsyncIterable<Pair> {
-    for (const candidates of meetings) {
-      const readers: Meeting[] = [];
-      const meeting = await this.#firstThatReplays(candidates, readers);
+  async *pairsOf(requestPairs: readonly (readonly RequestPair[])[]): AsyncIterable<Pair> {
+    for (const candidates of requestPairs) {
+      const readers: RequestPair[] = [];
+      const requestPair = await this.#firstThatReplays(candidates, readers);
       // The first request takes away what the second needs, and may do so between two of its reads.
       for (const one of readers.slice(0, 1)) {
         const pair = this.#pairOf(one);
         yield { ...pair, names: [pair.names[0], `${pair.names[1]} without a write`], held: [1], isOfReader: true };
       }
-      if (meeting !== undefined) yield this.#pairOf(meeting);
+      if (requestPair !== undefined) yield this.#pairOf(requestPair);
     }
   }
 
@@ -170,7 +170,7 @@ export class Subjects {
     return controlReplays(this.#recording, alone(this.#replayer.entryOf(partner)), partner, () => undefined);
   }
 
-  #pairOf({ first, second, why, isAtLimit }: Meeting): Pair {
+  #pairOf({ first, second, why, isAtLimit }: RequestPair): Pair {
     const nameOf = (one: Exchange): string => this.#recording.paths.of(one)?.name ?? one.endpoint;
     const copy: string | undefined = COPIES[why as Copy];
     const one = nameOf(first);
@@ -190,19 +190,22 @@ export class Subjects {
    * The second request has to succeed, and to change something, without the first.
    * @param readers gets those before it whose second request succeeds, and only reads the tables of the first
    */
-  async #firstThatReplays(candidates: readonly Meeting[], readers: Meeting[] = []): Promise<Meeting | undefined> {
+  async #firstThatReplays(
+    candidates: readonly RequestPair[],
+    readers: RequestPair[] = [],
+  ): Promise<RequestPair | undefined> {
     const { instruments, paths } = this.#recording;
     const replayer = this.#replayer;
-    for (const meeting of candidates) {
-      const { first, second } = meeting;
+    for (const requestPair of candidates) {
+      const { first, second } = requestPair;
       if ([first, second].some(paths.isSkipped)) continue;
       try {
         const { calls } = await instruments.requester.profileOf(replayer.entryOf(second, first));
         const writes = calls.some(({ isDurable }) => isDurable);
         if (!writes && (second.test === undefined || queriesOf(calls, first.writes).length < 2)) continue;
         await instruments.requester.profileOf(replayer.entryOf(first));
-        if (writes) return meeting;
-        readers.push(meeting);
+        if (writes) return requestPair;
+        readers.push(requestPair);
       } catch (thrown) {
         if (!(thrown instanceof NotServed)) throw thrown;
       }
@@ -214,7 +217,7 @@ export class Subjects {
 /** The nearest reads that query its tables more than once. */
 export function readsBeside({ traffic, paths }: Replayable, write: Write): readonly Exchange[] {
   const tables = traffic.tablesOf(write);
-  const reads = traffic.tape
+  const reads = traffic.exchanges
     .filter((one) => traffic.isRead(one) && !traffic.endpointOf(one) && !paths.isSkipped(one))
     .filter(({ calls }) => queriesOf(calls, tables).length > 1)
     .sort((one, other) => Math.abs(one.place - write.place) - Math.abs(other.place - write.place));

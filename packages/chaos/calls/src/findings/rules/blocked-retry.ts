@@ -15,7 +15,7 @@ export const blockedRetry: Rule<'blocked-retry'> = {
   title: ({ who }) => `a retry of ${who} is turned away`,
   sentence: ({ status }) => everyRetryGets(status),
   cure: 'Release the lock on every error path, and respond to a repeat as to the first request.',
-  diagnose: (sighting) => fixOfLastingKey(sighting) ?? {},
+  diagnose: (occurrence) => fixOfLastingKey(occurrence) ?? {},
   ofCommand: ({ who, subject }) => ({
     sentence: `the next runs leave the work on ${subject} undone, while a lock or a date of that run has not expired`,
     title: `${who} puts its work off after a fault`,

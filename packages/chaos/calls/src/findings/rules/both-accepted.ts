@@ -1,7 +1,7 @@
 import type { Compared, SecondSuccess } from '../../cases/violation.ts';
 import { linesIn } from '../../instruments/effects/compare.ts';
 import { fixOfRace } from '../fixes.ts';
-import { operationsOf, type Sighting } from '../occurrence.ts';
+import { type Occurrence, operationsOf } from '../occurrence.ts';
 import type { Phrases } from '../phrases.ts';
 import { atEach } from '../pieces.ts';
 import { conditionOf } from '../traits.ts';
@@ -18,7 +18,7 @@ export type BothAccepted = Compared &
     besideNoise?: SecondSuccess;
   };
 
-type OfRefusal = Sighting<'both-accepted' | 'deleted-twice'>;
+type OfRefusal = Occurrence<'both-accepted' | 'deleted-twice'>;
 
 declare module '../../cases/violation.ts' {
   interface Evidence {
@@ -34,7 +34,7 @@ export const bothAccepted: Rule<'both-accepted'> = {
     `${isOtherAccepted ? 'both were' : `${loser} was`} acknowledged, although one after the other ${loser} ${expected === status ? 'is refused' : `gets ${expected}`}`,
   cure: 'Check and write in one step: lock the row with SELECT … FOR UPDATE, or put the condition into the write.',
   diagnose,
-  traits: (sighting) => [...traitsOfRefusal(sighting), ...(sighting.alarm.isDataRight ? ['right data'] : [])],
+  traits: (occurrence) => [...traitsOfRefusal(occurrence), ...(occurrence.violation.isDataRight ? ['right data'] : [])],
   damage: damageOfRefusal,
   mayBeNoise: ({ besideNoise, mismatch }) => (besideNoise?.isHarmless ? [mismatch] : []),
 };
@@ -43,21 +43,21 @@ function title({ both }: Phrases): string {
   return `${both} succeed, although only one may`;
 }
 
-function diagnose(sighting: Sighting<'both-accepted'>, phrases: Phrases): Partial<Diagnosis> {
-  const { alarm } = sighting;
-  const { isDataRight, lost } = alarm.besideNoise ?? alarm;
+function diagnose(occurrence: Occurrence<'both-accepted'>, phrases: Phrases): Partial<Diagnosis> {
+  const { violation } = occurrence;
+  const { isDataRight, lost } = violation.besideNoise ?? violation;
   if (isDataRight)
     return {
       title: `${phrases.both} succeed, and the data is right`,
       consequence: 'other',
       cure: 'If a success grants something, such as an admission, put the condition into the write, and respond by the number of rows affected.',
     };
-  const fix = fixOfUsedRow(sighting) ?? fixOfRace(sighting);
+  const fix = fixOfUsedRow(occurrence) ?? fixOfRace(occurrence);
   if (lost.length > 0) return { title: `${title(phrases)}, and lose a write of ${lost[0]!.subject}`, ...fix };
-  const rows = alarm.besideNoise === undefined ? wrongRowsIn(sighting) : [];
+  const rows = violation.besideNoise === undefined ? wrongRowsIn(occurrence) : [];
   // Only a time may have changed, or a store that is not read. So the data is not known to be wrong.
   if (rows.length === 0)
-    return alarm.besideNoise || linesIn(alarm.mismatch).length === 0 ? { consequence: 'other', ...fix } : fix;
+    return violation.besideNoise || linesIn(violation.mismatch).length === 0 ? { consequence: 'other', ...fix } : fix;
   const end = rows.every(({ kind }) => kind === 'extra')
     ? `write ${phrases.what} once too often`
     : `leave a wrong state of ${phrases.what}`;
@@ -65,9 +65,9 @@ function diagnose(sighting: Sighting<'both-accepted'>, phrases: Phrases): Partia
 }
 
 /** Where the loser would have been refused for a row that both requests delete, such as a token for one use. */
-function fixOfUsedRow(sighting: Sighting<'both-accepted'>): Pick<Diagnosis, 'cure'> | undefined {
-  const [table = ''] = conditionOf(sighting, Number(sighting.alarm.loser === 'B'));
-  const deletions = sighting.steps.filter(
+function fixOfUsedRow(occurrence: Occurrence<'both-accepted'>): Pick<Diagnosis, 'cure'> | undefined {
+  const [table = ''] = conditionOf(occurrence, Number(occurrence.violation.loser === 'B'));
+  const deletions = occurrence.steps.filter(
     ({ call }) => call && /\bdelete /.test(call.shape) && writesAny(call, [{ table }]),
   );
   return new Set(deletions.map(({ lane }) => lane)).size > 1
@@ -76,12 +76,12 @@ function fixOfUsedRow(sighting: Sighting<'both-accepted'>): Pick<Diagnosis, 'cur
 }
 
 /** The damage is all that the second request writes, so it tells nothing. */
-export function traitsOfRefusal(sighting: OfRefusal): readonly string[] {
-  const { expected, loser } = sighting.alarm;
-  return [...operationsOf(sighting), String(expected), ...conditionOf(sighting, Number(loser === 'B'))];
+export function traitsOfRefusal(occurrence: OfRefusal): readonly string[] {
+  const { expected, loser } = occurrence.violation;
+  return [...operationsOf(occurrence), String(expected), ...conditionOf(occurrence, Number(loser === 'B'))];
 }
 
-export function damageOfRefusal(sighting: OfRefusal) {
-  const [table, column] = conditionOf(sighting, Number(sighting.alarm.loser === 'B'));
-  return atEach(sighting, { kind: 'extra success', ...(table && { table }), ...(column && { columns: [column] }) });
+export function damageOfRefusal(occurrence: OfRefusal) {
+  const [table, column] = conditionOf(occurrence, Number(occurrence.violation.loser === 'B'));
+  return atEach(occurrence, { kind: 'extra success', ...(table && { table }), ...(column && { columns: [column] }) });
 }

@@ -19,9 +19,9 @@ export const bothWon: Rule<'both-won'> = {
   sentence: () =>
     'both got the response of the first, although one after the other the second gets another and changes nothing',
   cure: 'Put the condition into the write, and respond by the number of rows affected.',
-  diagnose: ({ alarm }, phrases) =>
-    alarm.isDataRight ? { title: `${title(phrases)}, and the data is right`, consequence: 'other' } : {},
+  diagnose: ({ violation }, phrases) =>
+    violation.isDataRight ? { title: `${title(phrases)}, and the data is right`, consequence: 'other' } : {},
   isNote: ({ isHarmless }) => isHarmless,
   traits: operationsOf,
-  damage: (sighting) => atEach(sighting, { kind: 'extra success' }),
+  damage: (occurrence) => atEach(occurrence, { kind: 'extra success' }),
 };

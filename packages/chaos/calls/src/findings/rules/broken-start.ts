@@ -19,8 +19,8 @@ export const brokenStart: Rule<'broken-start'> = {
   title: ({ failure }) => `a first start cannot resume when ${failure}`,
   sentence: describeSecondStart,
   cure: 'Commit each migration together with its record, or make each statement safe to repeat, as with IF NOT EXISTS.',
-  traits: (sighting) => [withoutNumber(sighting.alarm.subject), ...traitsOfCall(sighting)],
-  damage: (sighting) => [atFaultedCall(sighting)],
+  traits: (occurrence) => [withoutNumber(occurrence.violation.subject), ...traitsOfCall(occurrence)],
+  damage: (occurrence) => [atFaultedCall(occurrence)],
 };
 
 export function describeSecondStart({ error, exchange, mismatch }: FailedStart): string {

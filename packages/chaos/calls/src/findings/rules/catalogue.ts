@@ -1,4 +1,4 @@
-import type { Alarm, RuleName } from '../../cases/violation.ts';
+import type { RuleName, Violation } from '../../cases/violation.ts';
 import { blockedRetry } from './blocked-retry.ts';
 import { bothAccepted } from './both-accepted.ts';
 import { bothWon } from './both-won.ts';
@@ -107,5 +107,5 @@ export const rules: { readonly [Name in RuleName]: Rule<Name> } = {
   'wrong-read': wrongRead,
 };
 
-/** The compiler cannot tell that an alarm fits the rule that it names. */
-export const ruleOf = ({ rule }: Pick<Alarm, 'rule'>): Rule => rules[rule] as Rule;
+/** The compiler cannot tell that a violation fits the rule that it names. */
+export const ruleOf = ({ rule }: Pick<Violation, 'rule'>): Rule => rules[rule] as Rule;

@@ -17,15 +17,15 @@ export const crash: Rule<'crash'> = {
   sentence: ({ exit, how }) => `${exit.node} exited by itself: ${how}`,
   cure: 'Handle the error that the log shows. If the process exits on purpose and a supervisor restarts it, add "lives" to "accept".',
   // A driver throws the same error in any request where its connection has no listener for errors.
-  cause: (sighting) => faultedCallOf(sighting) && sighting.alarm.error,
-  traits: (sighting) => [
-    ...operationsOf(sighting),
-    withoutNumber(sighting.alarm.subject),
-    faultedCallOf(sighting)?.dependency ?? '',
+  cause: (occurrence) => faultedCallOf(occurrence) && occurrence.violation.error,
+  traits: (occurrence) => [
+    ...operationsOf(occurrence),
+    withoutNumber(occurrence.violation.subject),
+    faultedCallOf(occurrence)?.dependency ?? '',
   ],
-  damage: (sighting) =>
-    atEach(sighting, {
-      ...pieceOf(sighting, { service: faultedCallOf(sighting)?.dependency }),
-      kind: `crash of ${withoutNumber(sighting.alarm.subject)}`,
+  damage: (occurrence) =>
+    atEach(occurrence, {
+      ...pieceOf(occurrence, { service: faultedCallOf(occurrence)?.dependency }),
+      kind: `crash of ${withoutNumber(occurrence.violation.subject)}`,
     }),
 };

@@ -12,7 +12,7 @@ export const deletedTwice: Rule<'deleted-twice'> = {
   check: 'clean-responses',
   consequence: 'minor',
   title: ({ both }) => `${both} succeed, and the data is right`,
-  sentence: (alarm, sentenceOf) => sentenceOf({ ...alarm, rule: 'both-accepted' }),
+  sentence: (violation, sentenceOf) => sentenceOf({ ...violation, rule: 'both-accepted' }),
   cure: 'If a client relies on being the first, respond by the number of rows affected.',
   traits: traitsOfRefusal,
   damage: damageOfRefusal,

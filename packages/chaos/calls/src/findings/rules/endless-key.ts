@@ -13,7 +13,7 @@ export const endlessKey: Rule<'endless-key'> = {
   title: ({ who }) => `${who} leaves a key without its expiry`,
   sentence: ({ subject }) => `the key ${subject} stays without its expiry`,
   cure: 'Write the key and its expiry in one step: SET with EX, a transaction, or a script.',
-  traits: ({ alarm }) => [alarm.subject],
-  damage: (sighting) => [pieceOf(sighting, { table: sighting.alarm.subject })],
+  traits: ({ violation }) => [violation.subject],
+  damage: (occurrence) => [pieceOf(occurrence, { table: occurrence.violation.subject })],
   needsNewData: true,
 };

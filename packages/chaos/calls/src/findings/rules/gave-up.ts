@@ -1,10 +1,10 @@
-import type { Alarm } from '../../cases/violation.ts';
+import type { Violation } from '../../cases/violation.ts';
 import { pieceOf } from '../pieces.ts';
 import type { Rule } from './rule.ts';
 
 declare module '../../cases/violation.ts' {
   interface Evidence {
-    'gave-up': { failure: Alarm };
+    'gave-up': { failure: Violation };
   }
 }
 
@@ -14,6 +14,6 @@ export const gaveUp: Rule<'gave-up'> = {
   title: () => 'the application gives up when a starting dependency refuses its login',
   sentence: ({ failure }, sentenceOf) => sentenceOf(failure),
   cure: 'A starting server refuses logins. Try again after every failed attempt to connect, with a pause.',
-  traits: ({ alarm }) => [alarm.subject],
-  damage: (sighting) => [pieceOf(sighting, { service: sighting.alarm.subject })],
+  traits: ({ violation }) => [violation.subject],
+  damage: (occurrence) => [pieceOf(occurrence, { service: occurrence.violation.subject })],
 };

@@ -1,10 +1,10 @@
-import type { Alarm, Compared } from '../../cases/violation.ts';
+import type { Compared, Violation } from '../../cases/violation.ts';
 import { missingIn, namesOf, storedIn } from '../../instruments/effects/compare.ts';
 import type { Line } from '../../instruments/effects/masks.ts';
 import { withPlaceholders } from '../../instruments/effects/names.ts';
 import { noiseIn } from '../../instruments/effects/noise.ts';
 import { fixOfCalls, fixOfLastingKey, ONE_TRANSACTION, servicesWrittenIn } from '../fixes.ts';
-import { operationsOf, pairingOf, type Sighting } from '../occurrence.ts';
+import { type Occurrence, operationsOf, pairingOf } from '../occurrence.ts';
 import type { Phrases } from '../phrases.ts';
 import { isLaggingCount } from '../wrong-rows.ts';
 import { laggingCount } from './no-serial-order.ts';
@@ -33,8 +33,8 @@ export const halfDone: Rule<'half-done'> = {
   cure: ONE_TRANSACTION,
   diagnose,
   // Each gap between the commits of a path is a finding, and one transaction closes them all.
-  cause(sighting) {
-    const { endpoint = operationsOf(sighting).join(), path } = pairingOf(sighting) ?? {};
+  cause(occurrence) {
+    const { endpoint = operationsOf(occurrence).join(), path } = pairingOf(occurrence) ?? {};
     return `${endpoint} ${path}`;
   },
   mayBeNoise: waysOfHalf,
@@ -50,13 +50,13 @@ export function describeHalf({ left, mismatch, isLeftToJob }: HalfDone): string 
 }
 
 /** Either half may be noise: the one that is missing, or the one that stays and keeps no retry from its work. */
-export function waysOfHalf({ mismatch, left, retry, effect }: Alarm<'half-done' | 'half-done-across-systems'>) {
+export function waysOfHalf({ mismatch, left, retry, effect }: Violation<'half-done' | 'half-done-across-systems'>) {
   return retry === 'blocked-retry' ? [mismatch] : [mismatch, effect?.left ?? { missing: [], extra: left }];
 }
 
-function diagnose(sighting: Sighting<'half-done'>, { who, what }: Phrases): Partial<Diagnosis> {
-  if (isLaggingCount(sighting)) return laggingCount(what, `a failed ${who}`);
-  const { left, mismatch, payment } = sighting.alarm;
+function diagnose(occurrence: Occurrence<'half-done'>, { who, what }: Phrases): Partial<Diagnosis> {
+  if (isLaggingCount(occurrence)) return laggingCount(what, `a failed ${who}`);
+  const { left, mismatch, payment } = occurrence.violation;
   if (payment !== undefined) return ofPayment(who, payment);
   const lacking = storedIn(mismatch.missing).map(({ fact }) => fact.subject);
   const kept = storedIn(left).filter((line) => !lacking.includes(line.fact.subject) && !noiseIn([undefined, line]));
@@ -65,7 +65,7 @@ function diagnose(sighting: Sighting<'half-done'>, { who, what }: Phrases): Part
       lacking.length > 0 && {
         title: `${who} fails halfway, and keeps its change of ${withPlaceholders(namesOf(kept))} without that of ${what}`,
       }),
-    ...(fixOfLastingKey(sighting) ?? fixOfCalls(sighting) ?? fixOfSeveralServices(sighting)),
+    ...(fixOfLastingKey(occurrence) ?? fixOfCalls(occurrence) ?? fixOfSeveralServices(occurrence)),
   };
 }
 
@@ -81,8 +81,8 @@ function ofPayment(who: string, { call, undoneBy }: NonNullable<HalfDone['paymen
   };
 }
 
-function fixOfSeveralServices(sighting: Sighting): Partial<Diagnosis> {
-  return new Set(servicesWrittenIn(sighting)).size > 1
+function fixOfSeveralServices(occurrence: Occurrence): Partial<Diagnosis> {
+  return new Set(servicesWrittenIn(occurrence)).size > 1
     ? { cure: 'Make the writes to one store in one transaction, and keep the calls to other services outside it.' }
     : {};
 }

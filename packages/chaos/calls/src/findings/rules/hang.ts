@@ -15,8 +15,8 @@ export const hang: Rule<'hang'> = {
   title: ({ who, failure }) => `${who} never responds when ${failure}`,
   sentence: ({ sender }) => `${senders[sender]} got no response`,
   cure: 'Respond on every error path, and give each wait for a call, a lock or a connection a timeout.',
-  traits: (sighting) => [...operationsOf(sighting), faultedCallOf(sighting)?.dependency ?? ''],
-  damage: (sighting) => atEach(sighting, pieceOf(sighting, { service: faultedCallOf(sighting)?.dependency })),
+  traits: (occurrence) => [...operationsOf(occurrence), faultedCallOf(occurrence)?.dependency ?? ''],
+  damage: (occurrence) => atEach(occurrence, pieceOf(occurrence, { service: faultedCallOf(occurrence)?.dependency })),
   ofCommand: ({ who, failure }) => ({
     sentence: 'this run or the next does not end',
     title: `${who} never ends when ${failure}`,

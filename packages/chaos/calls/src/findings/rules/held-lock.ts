@@ -13,6 +13,6 @@ export const heldLock: Rule<'held-lock'> = {
   title: ({ who }) => `${who} never releases a lock`,
   sentence: () => 'an advisory lock is never released',
   cure: 'Take the lock for the transaction only (pg_advisory_xact_lock), or release it on every path.',
-  traits: (sighting) => [...operationsOf(sighting), sighting.alarm.subject],
+  traits: (occurrence) => [...operationsOf(occurrence), occurrence.violation.subject],
   needsRestart: true,
 };

@@ -1,7 +1,7 @@
 import type { Compared } from '../../cases/violation.ts';
 import { missingIn } from '../../instruments/effects/compare.ts';
 import { fixOfCalls, fixOfLateCommit, servicesWrittenIn } from '../fixes.ts';
-import type { Sighting } from '../occurrence.ts';
+import type { Occurrence } from '../occurrence.ts';
 import { traitsOfRows, traitsOfStates } from '../traits.ts';
 import { isLaggingCount } from '../wrong-rows.ts';
 import { laggingCount } from './no-serial-order.ts';
@@ -20,18 +20,18 @@ export const incomplete: Rule<'incomplete'> = {
   sentence: ({ mismatch }) => `the request was acknowledged without its whole effect on ${missingIn(mismatch)}`,
   cure: 'Make all writes in one transaction, and respond only after its commit.',
   cureOfCall: 'Make all writes in one transaction, and let its error end the call.',
-  diagnose: (sighting, { who, what }) =>
-    isLaggingCount(sighting)
+  diagnose: (occurrence, { who, what }) =>
+    isLaggingCount(occurrence)
       ? laggingCount(what, `an ignored error in ${who}`)
-      : (fixOfLateCommit(sighting) ?? fixOfCalls(sighting) ?? fixOfIgnoredError(sighting)),
-  traits: (sighting) => [...traitsOfRows(sighting), ...traitsOfStates(sighting)],
+      : (fixOfLateCommit(occurrence) ?? fixOfCalls(occurrence) ?? fixOfIgnoredError(occurrence)),
+  traits: (occurrence) => [...traitsOfRows(occurrence), ...traitsOfStates(occurrence)],
   isOfData: true,
   mayHeal: true,
 };
 
 /** No transaction helps a single write, or writes to several services. */
-function fixOfIgnoredError(sighting: Sighting): Partial<Diagnosis> {
-  const services = servicesWrittenIn(sighting);
+function fixOfIgnoredError(occurrence: Occurrence): Partial<Diagnosis> {
+  const services = servicesWrittenIn(occurrence);
   return new Set(services).size > 1 || services.length === 1
     ? { cure: 'Stop at this error, and respond with 5xx. Report success only after the write has succeeded.' }
     : {};

@@ -16,7 +16,7 @@ export const invariant: Rule<'invariant'> = {
   sentence: ({ summary }) => `the command of "invariant" ${summary}`,
   cure: 'Check the condition and make the change in one transaction, under a lock or a constraint.',
   // The last change that has stayed marks the gap, whichever fault has opened it.
-  traits: (sighting) => [...operationsOf(sighting), ...(isRace(sighting) ? [] : lastChangeIn(sighting))],
-  damage: (sighting) =>
-    atEach(sighting, pieceOf(sighting, { table: faultedCallOf(sighting) && lastChangeIn(sighting)[0] })),
+  traits: (occurrence) => [...operationsOf(occurrence), ...(isRace(occurrence) ? [] : lastChangeIn(occurrence))],
+  damage: (occurrence) =>
+    atEach(occurrence, pieceOf(occurrence, { table: faultedCallOf(occurrence) && lastChangeIn(occurrence)[0] })),
 };

@@ -4,7 +4,7 @@ import { linesIn, subjectsOf } from '../../instruments/effects/compare.ts';
 import type { Excuse } from '../../instruments/effects/grader.ts';
 import { fixOfCalls, servicesWrittenIn } from '../fixes.ts';
 import { adviceToCompare } from '../ignoring.ts';
-import { isRace, operationsOf, type Sighting } from '../occurrence.ts';
+import { isRace, type Occurrence, operationsOf } from '../occurrence.ts';
 import { traitsOfRows } from '../traits.ts';
 import type { Diagnosis, Rule } from './rule.ts';
 
@@ -20,20 +20,20 @@ export const minorDifference: Rule<'minor-difference'> = {
   title: ({ race, what }) => `${race} leaves a small difference in ${what}`,
   sentence: ({ mismatch }) => `no sound outcome has this state of ${subjectsOf(mismatch)}`,
   cure: 'If this data matters, write it in the transaction of the request.',
-  diagnose: (sighting) => fixOfCalls(sighting) ?? fixByStore(sighting),
+  diagnose: (occurrence) => fixOfCalls(occurrence) ?? fixByStore(occurrence),
   excuse: ({ excuse, mismatch }) => adviceToCompare(excuse, mismatch),
   // Each commit of one preparation leaves a little more.
-  traits: (sighting) =>
-    sighting.alarm.excuse === 'retry' ? [...operationsOf(sighting), 'retry'] : traitsOfRows(sighting),
+  traits: (occurrence) =>
+    occurrence.violation.excuse === 'retry' ? [...operationsOf(occurrence), 'retry'] : traitsOfRows(occurrence),
   isOfData: true,
 };
 
-function fixByStore(sighting: Sighting<'minor-difference'>): Partial<Diagnosis> {
-  if (isRace(sighting)) return { cure: 'If this data matters, check and write it in one step.' };
-  const isInCache = linesIn(sighting.alarm.mismatch).some(
+function fixByStore(occurrence: Occurrence<'minor-difference'>): Partial<Diagnosis> {
+  if (isRace(occurrence)) return { cure: 'If this data matters, check and write it in one step.' };
+  const isInCache = linesIn(occurrence.violation.mismatch).some(
     ({ fact }) => fact.store && traitsOf(fact.store.protocol).usuallyCaches,
   );
-  return isInCache && new Set(servicesWrittenIn(sighting)).size > 1
+  return isInCache && new Set(servicesWrittenIn(occurrence)).size > 1
     ? { cure: 'If this data matters, keep it in the store that has the other data of the request.' }
     : {};
 }

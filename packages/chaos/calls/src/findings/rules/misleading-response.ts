@@ -14,10 +14,12 @@ export const misleadingResponse: Rule<'misleading-response'> = {
   check: 'clean-responses',
   consequence: 'minor',
   title: ({ failure }) => `a response misleads its client when ${failure}`,
-  sentence: (alarm) =>
-    alarm.sender === 'read' ? describeRead(alarm) : `the client got ${alarm.status}, which blames its request`,
+  sentence: (violation) =>
+    violation.sender === 'read'
+      ? describeRead(violation)
+      : `the client got ${violation.status}, which blames its request`,
   cure: 'Respond with 503 when a dependency fails, unless the fallback is intended.',
   // A shared step, such as the check of a login, misleads every operation alike.
-  traits: (sighting) => [String(sighting.alarm.status), ...traitsOfCall(sighting)],
-  damage: (sighting) => [atFaultedCall(sighting)],
+  traits: (occurrence) => [String(occurrence.violation.status), ...traitsOfCall(occurrence)],
+  damage: (occurrence) => [atFaultedCall(occurrence)],
 };

@@ -15,6 +15,6 @@ export const mixedRead: Rule<'mixed-read'> = {
   title: ({ subject }) => `${subject} mixes an old and a new state`,
   sentence: () => 'its response mixes the states before and after that request',
   cure: ONE_SNAPSHOT,
-  traits: ({ alarm }) => [alarm.subject],
-  damage: (sighting) => [{ endpoint: sighting.alarm.subject, ...pieceOf(sighting) }],
+  traits: ({ violation }) => [violation.subject],
+  damage: (occurrence) => [{ endpoint: occurrence.violation.subject, ...pieceOf(occurrence) }],
 };

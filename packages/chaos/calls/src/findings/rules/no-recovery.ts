@@ -21,9 +21,9 @@ export const noRecovery: Rule<'no-recovery'> = {
     return `afterwards ${senders[sender]} ${exchange === undefined ? 'lacks part of its effect' : `fails: ${exchange}`}`;
   },
   cure: 'Return pooled connections on every error path, discard broken ones, and reconnect. Never keep a failed set-up, such as a rejected promise. If service returns later, state promises.within.',
-  diagnose: (sighting) => fixOfLastingKey(sighting) ?? {},
-  traits: (sighting) => [...operationsOf(sighting), faultedCallOf(sighting)?.dependency ?? ''],
-  damage: (sighting) => atEach(sighting, pieceOf(sighting, { service: faultedCallOf(sighting)?.dependency })),
+  diagnose: (occurrence) => fixOfLastingKey(occurrence) ?? {},
+  traits: (occurrence) => [...operationsOf(occurrence), faultedCallOf(occurrence)?.dependency ?? ''],
+  damage: (occurrence) => atEach(occurrence, pieceOf(occurrence, { service: faultedCallOf(occurrence)?.dependency })),
   mayHeal: true,
   needsRestart: true,
 };

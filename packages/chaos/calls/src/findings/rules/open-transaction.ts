@@ -16,7 +16,7 @@ export const openTransaction: Rule<'open-transaction'> = {
   title: ({ who }) => `${who} leaves a transaction open`,
   sentence: ({ last }) => `${last.from} leaves a transaction open on ${last.to}, after "${brief(last)}"`,
   cure: 'Roll back and release the connection on every path, as in a finally block.',
-  traits: (sighting) => [...operationsOf(sighting), sighting.alarm.subject],
-  damage: (sighting) => atEach(sighting, pieceOf(sighting, { service: sighting.alarm.subject })),
+  traits: (occurrence) => [...operationsOf(occurrence), occurrence.violation.subject],
+  damage: (occurrence) => atEach(occurrence, pieceOf(occurrence, { service: occurrence.violation.subject })),
   needsRestart: true,
 };

@@ -15,8 +15,8 @@ export const pausedTimer: Rule<'paused-timer'> = {
   title: ({ failure }) => `a timer waits for its own lease when ${failure}`,
   sentence: ({ lacking }) => `afterwards its own lease keeps the timer from "${brief(lacking)}"`,
   cure: 'The timer waits for its own lease to expire. Check that its work may pause for so long.',
-  traits: ({ alarm }) => [alarm.subject],
-  damage: (sighting) => [pieceOf(sighting, { table: sighting.alarm.subject })],
+  traits: ({ violation }) => [violation.subject],
+  damage: (occurrence) => [pieceOf(occurrence, { table: occurrence.violation.subject })],
   mayHeal: true,
   needsRestart: true,
 };

@@ -16,7 +16,7 @@ export const poolDeadlock: Rule<'pool-deadlock'> = {
   sentence: ({ waiting, subject }) =>
     `${waiting} requests each hold a connection to ${subject}, and wait for a second one`,
   cure: 'Make all queries of a request on the connection that it holds, and give the wait for a connection a timeout.',
-  traits: (sighting) => [...operationsOf(sighting), sighting.alarm.subject],
-  damage: (sighting) => atEach(sighting, pieceOf(sighting, { service: sighting.alarm.subject })),
+  traits: (occurrence) => [...operationsOf(occurrence), occurrence.violation.subject],
+  damage: (occurrence) => atEach(occurrence, pieceOf(occurrence, { service: occurrence.violation.subject })),
   needsRestart: true,
 };

@@ -21,11 +21,11 @@ export const racingStarts: Rule<'racing-starts'> = {
       : `afterwards a request fails: ${exchange}`),
   cure: 'Take a lock in the store, such as an advisory lock, before the first look at the schema or the data. IF NOT EXISTS alone does not exclude another instance.',
   // One missing lock shows at many calls.
-  traits: ({ alarm }) => [withoutNumber(alarm.subject), alarm.error === undefined ? 'state' : 'exit'],
-  damage: (sighting) => [
+  traits: ({ violation }) => [withoutNumber(violation.subject), violation.error === undefined ? 'state' : 'exit'],
+  damage: (occurrence) => [
     {
-      ...pieceOf(sighting, { service: withoutNumber(sighting.alarm.subject) }),
-      kind: sighting.alarm.error === undefined ? 'wrong state of start' : 'failed start',
+      ...pieceOf(occurrence, { service: withoutNumber(occurrence.violation.subject) }),
+      kind: occurrence.violation.error === undefined ? 'wrong state of start' : 'failed start',
     },
   ],
 };

@@ -1,10 +1,10 @@
-import type { Alarm } from '../../cases/violation.ts';
+import type { Violation } from '../../cases/violation.ts';
 import type { Rule } from './rule.ts';
 
 declare module '../../cases/violation.ts' {
   interface Evidence {
     /** One run of `command` has put the state of `failure` right. */
-    'repaired-by-command': { failure: Alarm; command: string };
+    'repaired-by-command': { failure: Violation; command: string };
   }
 }
 
@@ -14,5 +14,5 @@ export const repairedByCommand: Rule<'repaired-by-command'> = {
   title: ({ race, what }) => `${race} leaves a wrong state of ${what} until a command runs`,
   sentence: ({ failure, command }, sentenceOf) => `${sentenceOf(failure)}, until ${command} runs`,
   cure: 'Check that the command runs often enough for this state to be harmless until then.',
-  traits: (sighting, idOf) => [idOf({ ...sighting, alarm: sighting.alarm.failure })],
+  traits: (occurrence, idOf) => [idOf({ ...occurrence, violation: occurrence.violation.failure })],
 };

@@ -1,8 +1,8 @@
 import type { Consequence } from '@qflow/core';
-import type { Alarm, RuleName } from '../../cases/violation.ts';
+import type { RuleName, Violation } from '../../cases/violation.ts';
 import type { Mismatch } from '../../instruments/effects/compare.ts';
 import type { CheckName } from '../check-table.ts';
-import type { Sighting } from '../occurrence.ts';
+import type { Occurrence } from '../occurrence.ts';
 import type { Phrases } from '../phrases.ts';
 import type { Piece } from '../pieces.ts';
 
@@ -17,33 +17,33 @@ export interface Diagnosis {
 export interface Rule<Name extends RuleName = RuleName> extends Omit<Diagnosis, 'title'> {
   readonly check: CheckName;
   title(phrases: Phrases): string;
-  /** Follows the event of the attempt and a colon. @param sentenceOf gives that of another alarm */
-  sentence(alarm: Alarm<Name>, sentenceOf: (other: Alarm) => string): string;
+  /** Follows the event of the attempt and a colon. @param sentenceOf gives that of another violation */
+  sentence(violation: Violation<Name>, sentenceOf: (other: Violation) => string): string;
   /**
    * Replaces the usual words where the calls and the damage tell more.
    * @param uncaught the class of an error that the application has logged with its stack
    */
-  diagnose?(sighting: Sighting<Name>, phrases: Phrases, uncaught: string | undefined): Partial<Diagnosis>;
+  diagnose?(occurrence: Occurrence<Name>, phrases: Phrases, uncaught: string | undefined): Partial<Diagnosis>;
   /** For a command, where the usual words speak of responses and retries. */
   ofCommand?(phrases: Phrases): Partial<Diagnosis> & { readonly sentence: string };
   /** In place of `cure`, for a task or a function. No client reads a status there. */
   readonly cureOfCall?: string;
   /** The reason why it is a note, or may be no bug, with the line of the configuration that changes this. */
-  excuse?(alarm: Alarm<Name>): string;
+  excuse?(violation: Violation<Name>): string;
   /** Findings that share it are shown as one, even on different lines. */
-  cause?(sighting: Sighting<Name>): string | undefined;
+  cause?(occurrence: Occurrence<Name>): string | undefined;
 
   /** They make the id, which users store. Default: `traitsOfRows`. */
-  traits?(sighting: Sighting<Name>, idOf: (other: Sighting) => string): readonly string[];
+  traits?(occurrence: Occurrence<Name>, idOf: (other: Occurrence) => string): readonly string[];
   /** Beside the rows that differ. Baseline files hold it. Default: the name of the rule at each endpoint. */
-  damage?(sighting: Sighting<Name>): readonly Piece[];
+  damage?(occurrence: Occurrence<Name>): readonly Piece[];
 
-  /** Whether this alarm has done no damage, although others of the rule do. */
-  isNote?(alarm: Alarm<Name>): boolean;
+  /** Whether this violation has done no damage, although others of the rule do. */
+  isNote?(violation: Violation<Name>): boolean;
   /** It only tells how the stored data differs. */
   readonly isOfData?: true;
-  /** The alarm is noise if one of these holds nothing else. Default: the mismatch of a rule with `isOfData`. */
-  mayBeNoise?(alarm: Alarm<Name>): readonly Mismatch[];
+  /** The violation is noise if one of these holds nothing else. Default: the mismatch of a rule with `isOfData`. */
+  mayBeNoise?(violation: Violation<Name>): readonly Mismatch[];
   /** An expiry or a retry may put it right, although no call was seen while the application was idle. */
   readonly mayHeal?: true;
   /** The application is restarted after it, or the next case would fail too. */

@@ -16,6 +16,6 @@ export const singleUseCommand: Rule<'single-use-command'> = {
   title: () => 'a command of "before" cannot run twice',
   sentence: describeSecondStart,
   cure: 'If deployments run this command, make it skip the work that is done already.',
-  traits: (sighting) => [withoutNumber(sighting.alarm.subject), ...traitsOfCall(sighting)],
-  damage: (sighting) => [atFaultedCall(sighting)],
+  traits: (occurrence) => [withoutNumber(occurrence.violation.subject), ...traitsOfCall(occurrence)],
+  damage: (occurrence) => [atFaultedCall(occurrence)],
 };

@@ -16,6 +16,6 @@ export const stalledWork: Rule<'stalled-work'> = {
   title: ({ subject }) => `other work stalls while ${subject} does not answer`,
   sentence: ({ stalled }) => `"${brief(stalled)}" of another request waits until that call ends`,
   cure: 'Give this call a timeout, and keep other work out of the queue or the lock in which it waits.',
-  traits: ({ alarm }) => [alarm.subject],
-  damage: (sighting) => [pieceOf(sighting, { service: sighting.alarm.subject })],
+  traits: ({ violation }) => [violation.subject],
+  damage: (occurrence) => [pieceOf(occurrence, { service: occurrence.violation.subject })],
 };

@@ -1,8 +1,8 @@
-import type { Alarm, Compared } from '../../cases/violation.ts';
+import type { Compared, Violation } from '../../cases/violation.ts';
 import { linesIn } from '../../instruments/effects/compare.ts';
 import { isSent } from '../../instruments/effects/roles.ts';
 import { fixOfLastingKey, OUTBOX } from '../fixes.ts';
-import type { Sighting } from '../occurrence.ts';
+import type { Occurrence } from '../occurrence.ts';
 import type { Diagnosis, Rule } from './rule.ts';
 
 export const everyRetryGets = (status?: number): string => `every retry gets ${status || 'a broken connection'}`;
@@ -10,7 +10,12 @@ export const everyRetryGets = (status?: number): string => `every retry gets ${s
 declare module '../../cases/violation.ts' {
   interface Evidence {
     /** Without a status, the retry was acknowledged. `leftover` is the warning about the state before it. */
-    'stuck-retry': Compared & { status?: number; leftover?: Alarm; refused?: string; undoneBy?: string | undefined };
+    'stuck-retry': Compared & {
+      status?: number;
+      leftover?: Violation;
+      refused?: string;
+      undoneBy?: string | undefined;
+    };
   }
 }
 
@@ -33,8 +38,8 @@ export const stuckRetry: Rule<'stuck-retry'> = {
   mayHeal: true,
 };
 
-function diagnose(sighting: Sighting<'stuck-retry'>): Partial<Diagnosis> {
-  const { refused, undoneBy, status, mismatch } = sighting.alarm;
+function diagnose(occurrence: Occurrence<'stuck-retry'>): Partial<Diagnosis> {
+  const { refused, undoneBy, status, mismatch } = occurrence.violation;
   if (refused)
     return {
       cure: 'Send the same parameters with each use of an idempotency key, or look the first result up when its repeat is refused.',
@@ -44,5 +49,5 @@ function diagnose(sighting: Sighting<'stuck-retry'>): Partial<Diagnosis> {
       cure: `${undoneBy} has taken this call back, and its idempotency key still gives the old result. Use a new key after a refund, or keep the charge for the retry.`,
     };
   if (status === undefined && linesIn(mismatch).every(({ fact }) => isSent(fact))) return { cure: OUTBOX };
-  return fixOfLastingKey(sighting) ?? {};
+  return fixOfLastingKey(occurrence) ?? {};
 }

@@ -15,8 +15,8 @@ export const stuckTimer: Rule<'stuck-timer'> = {
   title: ({ failure }) => `a timer stops working when ${failure}`,
   sentence: ({ lacking }) => `afterwards the timer never carries out "${brief(lacking)}" again`,
   cure: 'Schedule the next tick and clear its flag on every path, or let the flag expire. If it expires later, state promises.within.',
-  traits: ({ alarm }) => [alarm.subject],
-  damage: (sighting) => [pieceOf(sighting, { table: sighting.alarm.subject })],
+  traits: ({ violation }) => [violation.subject],
+  damage: (occurrence) => [pieceOf(occurrence, { table: occurrence.violation.subject })],
   mayHeal: true,
   needsRestart: true,
 };

@@ -15,6 +15,6 @@ export const tornRead: Rule<'torn-read'> = {
   title: ({ subject }) => `${subject} computes a number from two snapshots`,
   sentence: () => 'its response has a number that is right neither before nor after that request',
   cure: ONE_SNAPSHOT,
-  traits: ({ alarm }) => [alarm.subject],
-  damage: (sighting) => [{ endpoint: sighting.alarm.subject, ...pieceOf(sighting) }],
+  traits: ({ violation }) => [violation.subject],
+  damage: (occurrence) => [{ endpoint: occurrence.violation.subject, ...pieceOf(occurrence) }],
 };

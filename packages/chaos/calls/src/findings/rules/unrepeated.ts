@@ -1,9 +1,9 @@
-import type { Alarm } from '../../cases/violation.ts';
+import type { Violation } from '../../cases/violation.ts';
 import type { Rule } from './rule.ts';
 
 declare module '../../cases/violation.ts' {
   interface Evidence {
-    unrepeated: { failure: Alarm; attempts: number };
+    unrepeated: { failure: Violation; attempts: number };
   }
 }
 
@@ -13,5 +13,5 @@ export const unrepeated: Rule<'unrepeated'> = {
   title: ({ race }) => `${race} failed once, and not again`,
   sentence: ({ failure, attempts }, sentenceOf) => `in one of ${attempts} attempts, ${sentenceOf(failure)}`,
   cure: 'Run the case again with --case. If the difference is harmless, add its column to "ignore".',
-  traits: (sighting, idOf) => [idOf({ ...sighting, alarm: sighting.alarm.failure })],
+  traits: (occurrence, idOf) => [idOf({ ...occurrence, violation: occurrence.violation.failure })],
 };

@@ -1,11 +1,11 @@
-import { brief, type Point } from '../../instruments/trace/call.ts';
+import { brief, type Call } from '../../instruments/trace/call.ts';
 import { pieceOf } from '../pieces.ts';
 import type { Rule } from './rule.ts';
 
 declare module '../../cases/violation.ts' {
   interface Evidence {
     /** `source`: the table whose rows refer to the locked ones. */
-    'unsorted-locks': { lock: Point; source: string };
+    'unsorted-locks': { lock: Call; source: string };
   }
 }
 
@@ -16,6 +16,6 @@ export const unsortedLocks: Rule<'unsorted-locks'> = {
   sentence: ({ lock, source }) =>
     `one transaction repeats "${brief(lock)}" in the order of its rows of ${source}, so two with the same rows in another order would deadlock`,
   cure: 'Sort the rows by their id before you lock them.',
-  traits: ({ alarm }) => [alarm.subject, alarm.source, alarm.lock.shape],
-  damage: (sighting) => [pieceOf(sighting, { table: sighting.alarm.subject })],
+  traits: ({ violation }) => [violation.subject, violation.source, violation.lock.shape],
+  damage: (occurrence) => [pieceOf(occurrence, { table: occurrence.violation.subject })],
 };

@@ -18,8 +18,8 @@ export const wrongRead: Rule<'wrong-read'> = {
   title: ({ who, failure }) => `${who} gives a wrong answer when ${failure}`,
   sentence: describeRead,
   cure: 'Respond with 503 when a query fails. Keep 404 and empty results for a query that has succeeded.',
-  traits: (sighting) => [...operationsOf(sighting), ...traitsOfCall(sighting)],
-  damage: (sighting) => atEach(sighting, atFaultedCall(sighting)),
+  traits: (occurrence) => [...operationsOf(occurrence), ...traitsOfCall(occurrence)],
+  damage: (occurrence) => atEach(occurrence, atFaultedCall(occurrence)),
 };
 
 export function describeRead({ status, content }: WrongResponse): string {

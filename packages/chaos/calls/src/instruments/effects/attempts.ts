@@ -1,4 +1,4 @@
-import { isAmong, type Point } from '../trace/call.ts';
+import { type Call, isAmong } from '../trace/call.ts';
 import { factOf, type LinePair, pathsThatDiffer } from './compare.ts';
 import { STEP } from './facts.ts';
 import { hasTime } from './generated.ts';
@@ -10,7 +10,7 @@ import { isNamedAmount, isNamedAttempts, isNamedNote, isNamedRecord } from './na
  * is damage, and does not excuse the same leftover after a fault.
  * @param whole the effect of the accepted request, with its `calls`
  */
-export function recordsAttempt(pair: LinePair, whole: readonly Line[], calls: readonly Point[]): boolean {
+export function recordsAttempt(pair: LinePair, whole: readonly Line[], calls: readonly Call[]): boolean {
   const fact = factOf(pair);
   const paths = pathsThatDiffer(...pair);
   const isTime = (path: string): boolean => hasTime(pair[1]?.fact.fields.get(path)?.join() ?? '');

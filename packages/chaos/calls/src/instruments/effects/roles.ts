@@ -1,5 +1,5 @@
 import { traitsOf } from '@qflow/protocols';
-import { isSameTable, type Point } from '../trace/call.ts';
+import { type Call, isSameTable } from '../trace/call.ts';
 import type { Fact } from './facts.ts';
 
 export const isLease = ({ kind, expires }: Fact): boolean => kind === 'added' && expires === 'soon';
@@ -12,7 +12,7 @@ export const isQueued = ({ kind, isMember, expires }: Fact): boolean =>
 export const isSent = ({ store }: Pick<Fact, 'store'>): boolean =>
   store !== undefined && traitsOf(store.protocol).effect === 'sends';
 
-export function isWrittenBy(fact: Fact, { dependency, writes, shape, protocol }: Point): boolean {
+export function isWrittenBy(fact: Fact, { dependency, writes, shape, protocol }: Call): boolean {
   if (fact.store?.service !== dependency || writes.length === 0) return false;
   if (isSent(fact)) return fact.subject === shape;
   // A script may write any key.

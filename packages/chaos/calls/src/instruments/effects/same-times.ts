@@ -1,6 +1,6 @@
 import { groupsOf } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
-import type { Point } from '../trace/call.ts';
+import type { Call } from '../trace/call.ts';
 import type { Line } from './masks.ts';
 
 // Two stamps or expiries may be equal by chance, so `sharedBy` leaves times out. But those follow the clock, and lie no further apart
@@ -8,7 +8,7 @@ import type { Line } from './masks.ts';
 
 interface Run {
   readonly lines: readonly Line[];
-  readonly calls?: readonly Pick<Point, 'startNs' | 'endNs'>[];
+  readonly calls?: readonly Pick<Call, 'startNs' | 'endNs'>[];
 }
 
 /** The runs of one order have one name, and the oldest comes first. */

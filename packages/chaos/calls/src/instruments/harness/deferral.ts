@@ -1,15 +1,15 @@
 import type { CaseRun, Trap } from '@qflow/core';
-import { hasData, keyOf, type Point } from '../trace/call.ts';
+import { type Call, hasData, keyOf } from '../trace/call.ts';
 import type { Recorder } from '../trace/recorder.ts';
 import { WAITS } from '../trace/waits.ts';
 import type { Processes } from './processes.ts';
 import type { Profile } from './profile.ts';
 
 /** A way to keep a job from beginning: its workers are paused, or one call is held. */
-export type Gate = 'workers' | { readonly point: Point; readonly action: Trap['action'] };
+export type Gate = 'workers' | { readonly point: Call; readonly action: Trap['action'] };
 
 /** The first call of a job that is not to its queue. */
-export function firstWorkOf({ callsOfJobs }: Profile): Point | undefined {
+export function firstWorkOf({ callsOfJobs }: Profile): Call | undefined {
   const queue = callsOfJobs.find(({ isBlocking }) => isBlocking)?.dependency;
   const work = callsOfJobs.filter((call) => hasData(call) && !call.isBlocking);
   return work.find(({ dependency }) => dependency !== queue) ?? work[0];

@@ -1,10 +1,10 @@
 import type { CaseRun, TracedCall } from '@qflow/core';
-import type { Point } from '../trace/call.ts';
+import type { Call } from '../trace/call.ts';
 
 /** An operation whose experiment has waited for its late writes, and has found none. */
 interface Watched {
   /** Those of its first use after an idle time. */
-  readonly calls: readonly Point[];
+  readonly calls: readonly Call[];
   /** The keys of the writes in the background that it does not cause. */
   readonly unrelated: readonly string[];
   /** No call came between requests in the whole experiment. */

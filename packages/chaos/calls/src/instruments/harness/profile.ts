@@ -1,31 +1,31 @@
 import type { Background } from '../trace/background.ts';
-import { commonTo, findsNoMore, isSame, keyOf, type Point } from '../trace/call.ts';
+import { type Call, commonTo, findsNoMore, isSame, keyOf } from '../trace/call.ts';
 import { WAITS } from '../trace/waits.ts';
 import type { Reply } from './entry.ts';
 
 /** One use of an operation, with the calls that have followed it. */
 export interface Observation {
   readonly reply: Reply;
-  readonly calls: readonly Point[];
+  readonly calls: readonly Call[];
   readonly tookMs: number;
   readonly respondedMs: number;
 }
 
 /** How an operation behaves without a fault. */
 export interface Profile extends Observation {
-  readonly callsOfJobs: readonly Point[];
+  readonly callsOfJobs: readonly Call[];
   /** The calls among them that tell when its jobs are done. */
-  readonly jobs: readonly Point[];
+  readonly jobs: readonly Call[];
   /** The call with which a timer finds its job. */
-  readonly poll?: Point | undefined;
+  readonly poll?: Call | undefined;
   /** The longest silence before a call of a job, with a margin. */
   readonly quietMs: number;
 }
 
-export const isJob = ({ isOfJob, isDurable }: Point): boolean => isOfJob && isDurable;
+export const isJob = ({ isOfJob, isDurable }: Call): boolean => isOfJob && isDurable;
 
 /** Leaves out the calls that have only fallen into the wait for a slow timer, such as the flush of a buffer. */
-export function causedIn(trace: readonly Point[], respondedMs: number, listensMs: number): readonly Point[] {
+export function causedIn(trace: readonly Call[], respondedMs: number, listensMs: number): readonly Call[] {
   let lastMs = respondedMs;
   return trace.filter(({ isPoll, cause, startNs, endNs }) => {
     const isCaused = isPoll || cause !== undefined || startNs / 1e6 - lastMs <= listensMs;

@@ -1,4 +1,4 @@
-import { countOf, keyOf, type Point } from '../trace/call.ts';
+import { type Call, countOf, keyOf } from '../trace/call.ts';
 import type { Recorder } from '../trace/recorder.ts';
 import { WAITS } from '../trace/waits.ts';
 import type { Deferral } from './deferral.ts';
@@ -21,7 +21,7 @@ export async function learnQuickJobs(
 ): Promise<void> {
   const inServer = profile.callsOfJobs.filter(({ from }) => recorder.serviceOf(from).role !== 'worker');
   if (inServer.length === 0 || profile.poll !== undefined) return;
-  const note = (call: Point, own: readonly Point[], after: Point) =>
+  const note = (call: Call, own: readonly Call[], after: Call) =>
     recorder.quickJobs.set(keyOf(call), { ofRequest: countOf(call, own), after });
   const delivery = inServer.find(({ isBlocking }) => isBlocking);
   if (delivery !== undefined) {
@@ -46,7 +46,7 @@ export async function learnQuickJobs(
 async function respondsWithout(
   recorder: Recorder,
   { tookMs, quietMs }: Profile,
-  call: Point,
+  call: Call,
   send: () => Promise<Reply>,
 ): Promise<boolean> {
   await recorder.aim(call, 'hold-request');

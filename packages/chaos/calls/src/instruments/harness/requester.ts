@@ -1,7 +1,7 @@
 import { type ClusterNode, serversOf, type WorkloadRun } from '@qflow/core';
 import { type Application, WITHIN_MS } from '@qflow/systems';
 import { Times } from '../effects/generated.ts';
-import { brief, countOf, isSame, type Point } from '../trace/call.ts';
+import { brief, type Call, countOf, isSame } from '../trace/call.ts';
 import type { Recorder } from '../trace/recorder.ts';
 import { sees, type Timer } from '../trace/timers.ts';
 import { WAITS } from '../trace/waits.ts';
@@ -24,7 +24,7 @@ export class Requester {
   firstSentMs = Number.POSITIVE_INFINITY;
   readonly foreignReads = new ForeignReads();
   /** By their first call: the timers whose next tick finishes a request, although no call shows that. */
-  readonly #awaitedTimers = new Map<Point, Timer>();
+  readonly #awaitedTimers = new Map<Call, Timer>();
   readonly #deferral: Deferral;
   readonly #run: WorkloadRun;
   readonly #application: Application;
@@ -76,7 +76,7 @@ export class Requester {
   }
 
   /** The calls that `rest` waits for. */
-  get usualCalls(): readonly Point[] {
+  get usualCalls(): readonly Call[] {
     return [...this.#profiles.values()].flatMap(({ calls, callsOfJobs }) => [
       ...calls.filter(({ isOfJob, isPoll }) => isPoll || !isOfJob),
       ...callsOfJobs,
@@ -89,7 +89,7 @@ export class Requester {
   }
 
   /** @param poll the call with which the timer finds the work of this entry */
-  async awaitTimer(entry: Entry, timer: Timer, poll: Point): Promise<void> {
+  async awaitTimer(entry: Entry, timer: Timer, poll: Call): Promise<void> {
     const profile = await this.profileOf(entry);
     this.#awaitedTimers.set(timer.calls[0]!, timer);
     if (profile.jobs.length === 0) this.#profiles.set(originalOf(entry), { ...profile, poll });
@@ -161,7 +161,7 @@ export class Requester {
   async listen(listensMs = this.listensMs): Promise<void> {
     const recorder = this.#recorder;
     const polls = this.#deferral.isActive ? [] : recorder.timers.flatMap(({ calls }) => calls);
-    const isDue = (poll: Point): boolean =>
+    const isDue = (poll: Call): boolean =>
       recorder.trace.some(
         (call) => call.isDurable && sees(poll, call) && recorder.background.lastMsOf(poll) < call.startNs / 1e6,
       );

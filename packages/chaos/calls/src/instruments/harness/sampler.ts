@@ -5,7 +5,7 @@ import { columnName } from '../effects/names.ts';
 import { type Noise, withNoiseMarked } from '../effects/noise.ts';
 import { isWrittenBy } from '../effects/roles.ts';
 import { isError } from '../effects/status.ts';
-import { commonTo, type Point } from '../trace/call.ts';
+import { type Call, commonTo } from '../trace/call.ts';
 import { type Entry, NotServed, type Reply, type Scenario } from './entry.ts';
 import { Execution, withLanesSwapped } from './execution.ts';
 import type { Instruments } from './instruments.ts';
@@ -17,7 +17,7 @@ export interface Sample {
   readonly responses: readonly Fact[];
   readonly replies: readonly (Reply | undefined)[];
   /** The calls of each request. */
-  readonly traces: readonly (readonly Point[])[];
+  readonly traces: readonly (readonly Call[])[];
   /** The time that its origin took, and that of its requests with the reading of their effect. */
   readonly originMs?: number;
   readonly requestsMs?: number;
@@ -38,7 +38,7 @@ const TRIES = 3;
 
 export const entryIn = ({ scenario }: Reference): Entry => scenario.entries[0]!;
 
-export const callsOf = ({ samples }: Reference, request = 0): readonly Point[] =>
+export const callsOf = ({ samples }: Reference, request = 0): readonly Call[] =>
   // How often a worker wakes up depends on chance.
   commonTo(samples.map(({ traces }) => traces[request]!)).filter(
     ({ isBlocking, occurrence }) => !isBlocking || occurrence === 1,
@@ -130,7 +130,7 @@ export class Sampler {
   /** Runs the order of a reference once more, and learns nothing from it. */
   async repeat({ scenario: { entries }, order }: Reference, execution: Execution) {
     const { recorder, deferral } = this.#instruments;
-    const traces: (readonly Point[])[] = [];
+    const traces: (readonly Call[])[] = [];
     let first: Reply | undefined;
     for (const lane of order) {
       await recorder.begin();

@@ -1,5 +1,5 @@
 import type { Trap } from '@qflow/core';
-import type { Point } from '../trace/call.ts';
+import type { Call } from '../trace/call.ts';
 import { WAITS } from '../trace/waits.ts';
 import type { Reply } from './entry.ts';
 import type { Instruments } from './instruments.ts';
@@ -7,7 +7,7 @@ import type { Instruments } from './instruments.ts';
 /** Waits until the trap has caught its call. Where that does not come, it removes the trap and resolves with false. */
 export async function untilTrapped(
   { recorder, requester }: Instruments,
-  point: Point,
+  point: Call,
   request: Promise<Reply>,
 ): Promise<boolean> {
   let lateMs = Number.POSITIVE_INFINITY;
@@ -32,7 +32,7 @@ export async function untilTrapped(
 /** Begins a trace with a request and a trap. A timer is caught after the response, when it has the request's work to do. */
 export async function sendIntoTrap(
   instruments: Instruments,
-  point: Point,
+  point: Call,
   action: Trap['action'],
   send: () => Promise<Reply>,
 ) {

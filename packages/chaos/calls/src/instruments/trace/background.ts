@@ -1,4 +1,4 @@
-import { hasData, isSameTable, keyOf, mayTakeBacklog, type Point } from './call.ts';
+import { type Call, hasData, isSameTable, keyOf, mayTakeBacklog } from './call.ts';
 import { SharedCalls } from './shared-calls.ts';
 import { longestGapMs, sees, type Timer, timersIn } from './timers.ts';
 
@@ -8,8 +8,8 @@ const TICK_MS = 100;
 /** The same after a worker's wait. */
 const WAKE_MS = 20;
 
-const linkOf = ({ from, to }: Point): string => `${from} ${to}`;
-const noiseOf = (point: Point): string => `${keyOf(point)} ${point.isEmpty} ${point.isDurable}`;
+const linkOf = ({ from, to }: Call): string => `${from} ${to}`;
+const noiseOf = (point: Call): string => `${keyOf(point)} ${point.isEmpty} ${point.isDurable}`;
 
 /** The calls that an application makes without any request: those of its timers, and the waits of its workers. */
 export class Background {
@@ -21,16 +21,16 @@ export class Background {
   /** The start of the last success of each call, and of its last durable one. */
   readonly #lastMs = new Map<string, number>();
   readonly #shortestGapsMs = new Map<string, number>();
-  readonly #strays = new Map<string, Point>();
-  readonly #found = new Map<string, Point>();
+  readonly #strays = new Map<string, Call>();
+  readonly #found = new Map<string, Call>();
   /** The last blocking call on each link, where it has timed out. */
-  readonly #timeouts = new Map<string, Point>();
-  #calls: readonly Point[] = [];
+  readonly #timeouts = new Map<string, Call>();
+  #calls: readonly Call[] = [];
   #timers: readonly Timer[] = [];
   #learntAtMs = 0;
 
   /** @param all the calls of a time without requests, the open ones too */
-  learn(repeated: readonly Point[], all: readonly Point[], nowMs: number): void {
+  learn(repeated: readonly Call[], all: readonly Call[], nowMs: number): void {
     for (const key of new Set(repeated.map(keyOf))) {
       const same = repeated.filter((one) => keyOf(one) === key);
       this.shared.watch(same);
@@ -48,7 +48,7 @@ export class Background {
   }
 
   /** @param isStray neither a request nor a fault explains it */
-  note(call: Point, isStray: boolean): void {
+  note(call: Call, isStray: boolean): void {
     if (call.isBlocking && call.isEmpty) this.#timeouts.set(linkOf(call), call);
     else if (!call.isEmpty) this.#timeouts.delete(linkOf(call));
     if (call.outcome !== 'ok' || !hasData(call) || call.isBlocking || this.#followsTimeout(call)) return;
@@ -66,7 +66,7 @@ export class Background {
     return this.#periodsMs.has(key);
   }
 
-  isNoise(point: Point): boolean {
+  isNoise(point: Call): boolean {
     return (
       this.#noise.has(noiseOf(point)) ||
       this.#followsTimeout(point) ||
@@ -75,7 +75,7 @@ export class Background {
   }
 
   /** The longest pause of the pollers among these calls. Default: of all. */
-  periodMs(polls?: readonly Point[]): number {
+  periodMs(polls?: readonly Call[]): number {
     return Math.max(0, ...(polls?.map((poll) => this.#periodsMs.get(keyOf(poll)) ?? 0) ?? this.#periodsMs.values()));
   }
 
@@ -89,22 +89,22 @@ export class Background {
   }
 
   /** When this call of a timer has last done its usual work. */
-  lastMsOf(call: Point): number {
+  lastMsOf(call: Call): number {
     return this.#lastMs.get(`${keyOf(call)} ${call.isDurable}`) ?? Number.NEGATIVE_INFINITY;
   }
 
   /** The first call of a timer that has not done its usual work since then. */
-  lackingIn({ calls }: Timer, sinceMs: number): Point | undefined {
+  lackingIn({ calls }: Timer, sinceMs: number): Call | undefined {
     return calls.find((call) => this.lastMsOf(call) <= sinceMs);
   }
 
   /** Infinite until it has come twice. */
-  shortestGapMsOf(call: Point): number {
+  shortestGapMsOf(call: Call): number {
     return this.#shortestGapsMs.get(keyOf(call)) ?? Number.POSITIVE_INFINITY;
   }
 
   /** The call of a timer that has just found the change of one of these calls, and so explains a further call of its node. */
-  causeOf({ from, startNs }: Pick<Point, 'from' | 'startNs'>, earlier: readonly Point[]): Point | undefined {
+  causeOf({ from, startNs }: Pick<Call, 'from' | 'startNs'>, earlier: readonly Call[]): Call | undefined {
     return [...this.#found.values()].find(
       (poll) =>
         poll.from === from &&
@@ -114,7 +114,7 @@ export class Background {
   }
 
   /** The latest of each call that has come between requests, and that belongs to no known timer. */
-  get strays(): readonly Point[] {
+  get strays(): readonly Call[] {
     return [...this.#strays].flatMap(([key, call]) => (this.isPoll(key) ? [] : call));
   }
 
@@ -123,7 +123,7 @@ export class Background {
   }
 
   /** Whether these calls have a job, or write where a worker or a poller looks. */
-  mayLeaveWork(calls: readonly Point[]): boolean {
+  mayLeaveWork(calls: readonly Call[]): boolean {
     return calls.some((call) => call.isOfJob || (call.isDurable && this.#calls.some((poll) => sees(poll, call))));
   }
 
@@ -132,7 +132,7 @@ export class Background {
   }
 
   /** A worker looks at its queue once more between two waits. That is no timer, since each job puts it off. */
-  #followsTimeout(call: Point): boolean {
+  #followsTimeout(call: Call): boolean {
     const endNs = this.#timeouts.get(linkOf(call))?.endNs ?? Number.NaN;
     return call.isEmpty && call.isOfJob && !call.isPoll && (call.startNs - endNs) / 1e6 < WAKE_MS;
   }

@@ -2,7 +2,7 @@ import type { TracedCall } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
 
 /** A call of a request, named by caller, dependency, shape and occurrence. That name survives calls that come and go around it. */
-export interface Point extends TracedCall {
+export interface Call extends TracedCall {
   /** Services, whereas `from` and `to` are nodes. */
   readonly caller: string;
   readonly dependency: string;
@@ -14,18 +14,18 @@ export interface Point extends TracedCall {
   /** It stands for this call in the next tick of its timer, whether that finds work or not. */
   readonly isOfTimer?: true;
   /** The read of a timer that has led to it. */
-  readonly cause?: Point | undefined;
+  readonly cause?: Call | undefined;
 }
 
 const LONGEST_SHAPE = 100;
 
-export const keyOf = ({ caller, dependency, shape }: Pick<Point, 'caller' | 'dependency' | 'shape'>): string =>
+export const keyOf = ({ caller, dependency, shape }: Pick<Call, 'caller' | 'dependency' | 'shape'>): string =>
   `${caller} ${dependency} ${shape}`;
 
-export const isSame = (one: Point, other: Point): boolean =>
+export const isSame = (one: Call, other: Call): boolean =>
   keyOf(one) === keyOf(other) && one.occurrence === other.occurrence;
 
-export const isOneOf = (call: Point, calls: readonly Point[]): boolean => calls.some((one) => isSame(one, call));
+export const isOneOf = (call: Call, calls: readonly Call[]): boolean => calls.some((one) => isSame(one, call));
 
 /** A statement may name a table without its schema, and in any case. */
 export const plainTable = (table: string): string => table.toLowerCase().split('.').at(-1)!;
@@ -36,7 +36,7 @@ export const isAmong = (table: string, names: readonly string[]): boolean =>
   names.some((name) => isSameTable(table, name));
 
 /** Calls that only some runs make, as after a cache miss, cannot be aimed at. A quick job precedes the response in some runs. */
-export const commonTo = (traces: readonly (readonly Point[])[]): readonly Point[] =>
+export const commonTo = (traces: readonly (readonly Call[])[]): readonly Call[] =>
   (traces.at(-1) ?? []).flatMap((point) => {
     const same = traces.map((trace) => trace.find((other) => isSame(point, other)));
     if (same.includes(undefined)) return [];
@@ -44,26 +44,26 @@ export const commonTo = (traces: readonly (readonly Point[])[]): readonly Point[
   });
 
 /** A wait for the next job. A broker pushes the messages that need no ack at once, so in an idle time those come from a timer. */
-export const mayTakeBacklog = ({ isBlocking, isDurable, protocol }: Point): boolean =>
+export const mayTakeBacklog = ({ isBlocking, isDurable, protocol }: Call): boolean =>
   isBlocking && !(isDurable && traitsOf(protocol).isBroker);
 
 /** A worker has asked for further work, and has found none. */
-export const findsNoMore = ({ isOfJob, isEmpty, occurrence }: Point): boolean => isOfJob && isEmpty && occurrence > 1;
+export const findsNoMore = ({ isOfJob, isEmpty, occurrence }: Call): boolean => isOfJob && isEmpty && occurrence > 1;
 
-export const countOf = (call: Point, calls: readonly Point[]): number =>
+export const countOf = (call: Call, calls: readonly Call[]): number =>
   calls.filter((one) => keyOf(one) === keyOf(call)).length;
 
 /** Whether it reads or changes data, and does not merely open or close a transaction. */
-export const hasData = ({ kind, isDurable }: Point): boolean => kind === 'read' || kind === 'write' || isDurable;
+export const hasData = ({ kind, isDurable }: Call): boolean => kind === 'read' || kind === 'write' || isDurable;
 
 /** The calls with which a request reads any of these tables. */
-export const queriesOf = (calls: readonly Point[], tables: readonly string[]): readonly Point[] =>
+export const queriesOf = (calls: readonly Call[], tables: readonly string[]): readonly Call[] =>
   calls.filter(
     ({ kind, isOfJob, touches }) => kind === 'read' && !isOfJob && touches.some((one) => isAmong(one, tables)),
   );
 
 /** The call that ends the transaction of a read, where its response waits for that. */
-export const closingCallIn = (calls: readonly Point[]): readonly Point[] =>
+export const closingCallIn = (calls: readonly Call[]): readonly Call[] =>
   calls
     .filter(({ isOfJob }) => !isOfJob)
     .slice(-1)
@@ -85,5 +85,5 @@ export function brief({ shape }: Pick<TracedCall, 'shape'>): string {
   return where > LONGEST_SHAPE ? `${short.slice(0, LONGEST_SHAPE)}…${short.slice(where)}` : short;
 }
 
-export const labelOf = (point: Point): string =>
+export const labelOf = (point: Call): string =>
   `${point.caller} → ${point.dependency}: ${brief(point)}${point.occurrence > 1 ? ` (no. ${point.occurrence})` : ''}`;

@@ -1,4 +1,4 @@
-import { keyOf, mayTakeBacklog, type Point } from './call.ts';
+import { type Call, keyOf, mayTakeBacklog } from './call.ts';
 import { longestGapMs } from './timers.ts';
 
 /** Calls of one shape within so short a time belong to one tick. */
@@ -7,20 +7,20 @@ const TICK_MS = 250;
 /** The last jobs of earlier requests are less than this apart. */
 const JOBS_MS = 2_000;
 
-const msOf = ({ startNs }: Point): number => startNs / 1e6;
+const msOf = ({ startNs }: Call): number => startNs / 1e6;
 
 /**
  * Sorts the calls of a time without requests. `repeated`: those of pollers and timers. `single`: the last that may be of a slower one.
  * The others are the last jobs of earlier requests, which would otherwise pass for the work of each tick.
  * @param settledMs a queue has delivered such jobs by then
  */
-export function sortIdleCalls(trace: readonly Point[], open: readonly Point[], settledMs: number, nowMs: number) {
+export function sortIdleCalls(trace: readonly Call[], open: readonly Call[], settledMs: number, nowMs: number) {
   const groups = [...new Set(trace.map(keyOf))].map((key) => trace.filter((call) => keyOf(call) === key));
   const polls = groups.filter(
     ([first, ...later]) => !first!.isBlocking && !first!.isEmpty && later.some(({ isEmpty }) => isEmpty),
   );
   const drainedMs = Math.max(...polls.map((same) => msOf(same.find(({ isEmpty }) => isEmpty)!)));
-  function isRepeated(same: readonly Point[]): boolean {
+  function isRepeated(same: readonly Call[]): boolean {
     const [firstMs, lastMs, gapMs] = [msOf(same[0]!), msOf(same.at(-1)!), longestGapMs(same)];
     if (mayTakeBacklog(same[0]!)) return true;
     if (lastMs <= Math.max(settledMs, Math.max(drainedMs, firstMs) + TICK_MS)) return false;
@@ -30,7 +30,7 @@ export function sortIdleCalls(trace: readonly Point[], open: readonly Point[], s
       ((gapMs > JOBS_MS || lastMs - firstMs > 1.5 * gapMs) && nowMs - lastMs < gapMs + TICK_MS)
     );
   }
-  const isOfJob = (call: Point): boolean =>
+  const isOfJob = (call: Call): boolean =>
     msOf(call) < drainedMs ||
     (msOf(call) < settledMs && [...trace, ...open].some(({ isBlocking, from }) => isBlocking && from === call.from));
   const keys = new Set(groups.filter(isRepeated).map(([first]) => keyOf(first!)));

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { statements } from '../../testing/probes.ts';
+import { statements } from '../../testing/replays.ts';
 import { callsBetweenLocks } from './locks.ts';
 
 const [A, B] = ['select id from a where id = ? for update', 'update b set n = ? where id = ?'];

@@ -1,16 +1,16 @@
 import { traitsOf } from '@qflow/protocols';
-import { type Point, plainTable } from './call.ts';
+import { type Call, plainTable } from './call.ts';
 
 /** The table in which a statement locks rows that were there before. */
-export function tableLockedBy({ shape, touches, protocol, isEmpty }: Point): string | undefined {
+export function tableLockedBy({ shape, touches, protocol, isEmpty }: Call): string | undefined {
   const locks = /^(update|delete) | for (no key )?update\b/.test(shape) && traitsOf(protocol).hasTransactions;
   return locks && !isEmpty && touches.length > 0 ? plainTable(touches[0]!) : undefined;
 }
 
 /** The calls of each transaction. */
-export function transactionsIn(calls: readonly Point[]): readonly (readonly Point[])[] {
+export function transactionsIn(calls: readonly Call[]): readonly (readonly Call[])[] {
   return [...new Set(calls.map(({ connection }) => connection))].flatMap((own) => {
-    const all: Point[][] = [[]];
+    const all: Call[][] = [[]];
     for (const call of calls.filter(({ connection }) => connection === own)) {
       if (call.isInTransaction) all.at(-1)!.push(call);
       else all.push([]);
@@ -20,13 +20,13 @@ export function transactionsIn(calls: readonly Point[]): readonly (readonly Poin
 }
 
 /** The first call that locks each table, in their order. */
-export const firstLocksIn = (transaction: readonly Point[]): readonly Point[] =>
+export const firstLocksIn = (transaction: readonly Call[]): readonly Call[] =>
   [...new Set(transaction.flatMap((call) => tableLockedBy(call) ?? []))].map(
     (table) => transaction.find((call) => tableLockedBy(call) === table)!,
   );
 
 /** For each transaction, the tables that it locks, in their order. */
-export const lockOrdersIn = (calls: readonly Point[]): readonly (readonly string[])[] =>
+export const lockOrdersIn = (calls: readonly Call[]): readonly (readonly string[])[] =>
   transactionsIn(calls).map((one) => firstLocksIn(one).map((call) => tableLockedBy(call)!));
 
 /** Whether one order goes on from the lock at this place to a table that another order locks earlier. */
@@ -41,7 +41,7 @@ export const isCrossedAt = (
   });
 
 /** The calls after which a transaction holds a lock that the other entry needs, and still needs one that the other takes first. */
-export function callsBetweenLocks(own: readonly Point[], other: readonly Point[]): readonly Point[] {
+export function callsBetweenLocks(own: readonly Call[], other: readonly Call[]): readonly Call[] {
   const others = lockOrdersIn(other);
   return transactionsIn(own).flatMap((transaction) => {
     const locks = firstLocksIn(transaction);

@@ -1,4 +1,4 @@
-import { isSameTable, keyOf, type Point } from './call.ts';
+import { type Call, isSameTable, keyOf } from './call.ts';
 
 /** The tables that calls were seen to change, beyond those that their text names. */
 export class ObservedWrites {
@@ -8,7 +8,7 @@ export class ObservedWrites {
   /** The calls whose change shows before their transaction commits. */
   readonly #immediate = new Set<string>();
 
-  add(call: Point, tables: readonly string[]): void {
+  add(call: Call, tables: readonly string[]): void {
     if (call.isInTransaction && tables.length > 0) this.#immediate.add(keyOf(call));
     const known = this.#tables.get(keyOf(call)) ?? [];
     const named = call.isDurable ? [...call.writes, ...known] : known;
@@ -18,7 +18,7 @@ export class ObservedWrites {
   }
 
   /** The call with these writes. @param earlier the calls before it */
-  correct(call: Point, earlier: readonly Point[]): Point {
+  correct(call: Call, earlier: readonly Call[]): Call {
     const tables = this.#tables.get(keyOf(call));
     if (tables === undefined) return call;
     if (call.kind === 'commit' && call.writes.length === 0 && !transactionOf(call, earlier).some(mayChange))
@@ -34,9 +34,9 @@ export class ObservedWrites {
   }
 }
 
-const mayChange = ({ kind, mayWrite }: Point): boolean => kind === 'write' || mayWrite === true;
+const mayChange = ({ kind, mayWrite }: Call): boolean => kind === 'write' || mayWrite === true;
 
-function transactionOf({ connection }: Point, earlier: readonly Point[]): readonly Point[] {
+function transactionOf({ connection }: Call, earlier: readonly Call[]): readonly Call[] {
   const own = earlier.filter((call) => call.connection === connection);
   return own.slice(own.findLastIndex(({ isInTransaction }) => !isInTransaction) + 1);
 }

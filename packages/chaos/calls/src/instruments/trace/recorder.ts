@@ -1,6 +1,6 @@
 import type { CallTap, CaseRun, Service, TapReading, TracedCall, Trap } from '@qflow/core';
 import { Background } from './background.ts';
-import { brief, keyOf, mayTakeBacklog, type Point } from './call.ts';
+import { brief, type Call, keyOf, mayTakeBacklog } from './call.ts';
 import { sortIdleCalls } from './idle.ts';
 import { ObservedWrites } from './observed-writes.ts';
 import type { Timer } from './timers.ts';
@@ -21,7 +21,7 @@ const IDLE_ROUNDS = 10;
 export class Recorder {
   readonly tap: CallTap;
   /** The calls since `begin`, in the order of their ends. */
-  trace: Point[] = [];
+  trace: Call[] = [];
   reading: TapReading = {
     ended: [],
     open: [],
@@ -31,11 +31,11 @@ export class Recorder {
     hasGaps: false,
   };
   /** The call that the trap of `begin` has caught. */
-  trapped: Point | undefined;
+  trapped: Call | undefined;
   readonly observed = new ObservedWrites();
   readonly background = new Background();
   /** Calls that belong to a job once `after` was made, beyond the number that the request makes itself. */
-  readonly quickJobs = new Map<string, { readonly after: Point; readonly ofRequest: number }>();
+  readonly quickJobs = new Map<string, { readonly after: Call; readonly ofRequest: number }>();
   readonly filter = new CallFilter();
   readonly listeners = new Set<(call: TracedCall) => void>();
 
@@ -45,7 +45,7 @@ export class Recorder {
   #services: readonly Service[];
   readonly #told = new Set<string>();
   readonly #occurrences = new Map<string, number>();
-  readonly #durableCalls = new Map<string, Point>();
+  readonly #durableCalls = new Map<string, Call>();
   #requests = 0;
   #lastRequest = { fromNs: 0, toNs: 0 };
   #hasTrap = false;
@@ -79,14 +79,14 @@ export class Recorder {
   }
 
   /** Open calls that a request or a job waits for. */
-  get pending(): readonly Point[] {
+  get pending(): readonly Call[] {
     return this.reading.open
       .map((call) => this.#pointOf(call))
       .filter(({ id, isPoll }) => !isPoll && id !== this.reading.trapped);
   }
 
   /** The first call of each shape that requests have made, and the first that jobs have. */
-  get durableCalls(): readonly Point[] {
+  get durableCalls(): readonly Call[] {
     return [...this.#durableCalls.values()];
   }
 
@@ -105,7 +105,7 @@ export class Recorder {
     this.#respondedAtNs = 0;
     const beganMs = this.nowMs;
     const open = () => this.reading.open.map((call) => this.#pointOf(call));
-    let repeated: readonly Point[] = [];
+    let repeated: readonly Call[] = [];
     const workers = this.#services.filter(
       ({ role, isTool, calls = [] }) => role === 'worker' && !isTool && calls.length > 0,
     );
@@ -142,7 +142,7 @@ export class Recorder {
   }
 
   /** Starts a new trace, with a trap at one of its calls or without any. */
-  async begin(point?: Point, action: Trap['action'] = 'hold'): Promise<void> {
+  async begin(point?: Call, action: Trap['action'] = 'hold'): Promise<void> {
     await this.#read();
     this.trace = [];
     this.trapped = undefined;
@@ -154,7 +154,7 @@ export class Recorder {
   }
 
   /** Sets the next trap within a trace. Occurrences count from now. */
-  async aim({ from, to, shape, occurrence, isPoll, isOfTimer }: Point, action: Trap['action']): Promise<void> {
+  async aim({ from, to, shape, occurrence, isPoll, isOfTimer }: Call, action: Trap['action']): Promise<void> {
     this.trapped = undefined;
     this.#hasTrap = true;
     await this.tap.set({
@@ -331,7 +331,7 @@ export class Recorder {
     );
   }
 
-  #pointOf(call: TracedCall): Point {
+  #pointOf(call: TracedCall): Call {
     const { name: caller, role } = this.serviceOf(call.from);
     const dependency = this.serviceOf(call.to).name;
     const key = keyOf({ caller, dependency, shape: call.shape });

@@ -1,4 +1,4 @@
-import { hasData, keyOf, type Point } from './call.ts';
+import { type Call, hasData, keyOf } from './call.ts';
 import { gapsMsOf } from './timers.ts';
 
 /** A call between two ticks is at most half a period from one of them. */
@@ -10,7 +10,7 @@ export class SharedCalls {
   readonly #watched = new Map<string, { readonly gapMs: number; lastMs: number; wasInRequest: boolean }>();
 
   /** @param same the calls of one shape in a time without requests */
-  watch(same: readonly Point[]): void {
+  watch(same: readonly Call[]): void {
     const last = same.at(-1)!;
     if (hasData(last) && !last.isBlocking && !same.some(({ isEmpty }) => isEmpty))
       this.#watched.set(keyOf(last), {
@@ -20,7 +20,7 @@ export class SharedCalls {
       });
   }
 
-  note(call: Point, isInRequest: boolean): void {
+  note(call: Call, isInRequest: boolean): void {
     const watched = this.#watched.get(keyOf(call));
     if (watched === undefined) return;
     const isEarly = call.startNs / 1e6 - watched.lastMs < OFF_SCHEDULE * watched.gapMs;

@@ -1,11 +1,11 @@
 import { traitsOf } from '@qflow/protocols';
-import { hasData, isSameTable, keyOf, type Point } from './call.ts';
+import { type Call, hasData, isSameTable, keyOf } from './call.ts';
 
 /** Calls that one service repeats while no request runs. Timers of the same period count as one. */
 export interface Timer {
   readonly periodMs: number;
   /** Of one tick, in their order. */
-  readonly calls: readonly Point[];
+  readonly calls: readonly Call[];
 }
 
 /** Two periods that differ by less than this factor are the same. */
@@ -14,7 +14,7 @@ const ALIKE = 1.3;
 const MOST_REPEATS = 2;
 
 /** Whether a call may see the change that another has made. A script or a function may look anywhere, and a publish nowhere. */
-export const sees = (call: Point, { dependency, writes }: Point): boolean =>
+export const sees = (call: Call, { dependency, writes }: Call): boolean =>
   call.dependency === dependency &&
   writes.length > 0 &&
   !(traitsOf(call.protocol).isBroker && call.kind === 'write') &&
@@ -22,19 +22,19 @@ export const sees = (call: Point, { dependency, writes }: Point): boolean =>
     ((call.mayWrite === true || call.isBlocking) && call.touches.length === 0) ||
     call.touches.some((table) => writes.some((one) => isSameTable(one, table))));
 
-export const meets = (call: Point, others: readonly Point[]): boolean =>
+export const meets = (call: Call, others: readonly Call[]): boolean =>
   others.some((other) => sees(call, other) || sees(other, call));
 
-export const gapsMsOf = (calls: readonly Point[]): readonly number[] =>
+export const gapsMsOf = (calls: readonly Call[]): readonly number[] =>
   calls.slice(1).map(({ startNs }, at) => (startNs - calls[at]!.startNs) / 1e6);
 
-export const longestGapMs = (calls: readonly Point[]): number => Math.max(0, ...gapsMsOf(calls));
+export const longestGapMs = (calls: readonly Call[]): number => Math.max(0, ...gapsMsOf(calls));
 
 /** @param idle the repeated calls of a time without requests */
-export function timersIn(idle: readonly Point[], periodMsOf: (call: Point) => number): readonly Timer[] {
-  const groups: Point[][] = [];
+export function timersIn(idle: readonly Call[], periodMsOf: (call: Call) => number): readonly Timer[] {
+  const groups: Call[][] = [];
   for (const call of idle.filter((one) => hasData(one) && !one.isBlocking && one.outcome === 'ok')) {
-    const isAlike = ([first]: readonly Point[]): boolean =>
+    const isAlike = ([first]: readonly Call[]): boolean =>
       first!.caller === call.caller && Math.abs(Math.log(periodMsOf(first!) / periodMsOf(call))) < Math.log(ALIKE);
     (groups.find(isAlike) ?? groups[groups.push([]) - 1]!).push(call);
   }
@@ -45,12 +45,12 @@ export function timersIn(idle: readonly Point[], periodMsOf: (call: Point) => nu
 }
 
 /** A tick begins after the longest silence. The listening may have ended within it, so the earlier calls follow. */
-function tickOf(all: readonly Point[], periodMs: number): readonly Point[] {
+function tickOf(all: readonly Call[], periodMs: number): readonly Call[] {
   const from = gapsMsOf(all).indexOf(longestGapMs(all)) + 1;
-  const tick: Point[] = [];
+  const tick: Call[] = [];
   for (const call of [...all.slice(from), ...all.slice(0, from)]) {
     const same = tick.filter((one) => keyOf(one) === keyOf(call));
-    const isNear = (one: Point): boolean =>
+    const isNear = (one: Call): boolean =>
       one.from === call.from && Math.abs(call.startNs - one.startNs) / 1e6 < periodMs / 4;
     if (same.length < MOST_REPEATS && same.every(isNear))
       tick.push({ ...call, occurrence: same.length + 1, isPoll: true, isOfJob: true, isOfTimer: true });

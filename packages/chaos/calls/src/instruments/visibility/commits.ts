@@ -3,14 +3,14 @@ import { traitsOf } from '@qflow/protocols';
 import { callsOf, type Reference, type Sampling } from '../harness/sampler.ts';
 import { untilTrapped } from '../harness/trapped.ts';
 import type { Change } from '../state/stores.ts';
-import { keyOf, type Point } from '../trace/call.ts';
+import { type Call, keyOf } from '../trace/call.ts';
 
-const stores = ({ protocol }: Point): boolean => traitsOf(protocol).effect === 'stores';
-const mayCommit = (call: Point): boolean =>
+const stores = ({ protocol }: Call): boolean => traitsOf(protocol).effect === 'stores';
+const mayCommit = (call: Call): boolean =>
   stores(call) &&
   !call.isInTransaction &&
   (call.isDurable || call.kind === 'commit' || call.kind === 'write' || call.mayWrite === true);
-const writesInTransaction = (call: Point): boolean =>
+const writesInTransaction = (call: Call): boolean =>
   stores(call) && call.isInTransaction && (call.kind === 'write' || call.mayWrite === true);
 
 /**
@@ -24,7 +24,7 @@ export async function observeCommits(context: Sampling, plain: Reference): Promi
   return observe(context, plain, (call) => mayCommit(call) || writesInTransaction(call));
 }
 
-async function observe(context: Sampling, plain: Reference, pausesAt: (call: Point) => boolean) {
+async function observe(context: Sampling, plain: Reference, pausesAt: (call: Call) => boolean) {
   const calls = callsOf(plain).filter((call) => pausesAt(call) && !call.isPoll);
   // Only the calls of one caller have an order.
   const sequences = groupsOf(calls, ({ caller, isOfJob }) => `${caller} ${isOfJob}`);
@@ -34,11 +34,7 @@ async function observe(context: Sampling, plain: Reference, pausesAt: (call: Poi
   return unexplained;
 }
 
-async function stepThrough(
-  context: Sampling,
-  plain: Reference,
-  sequence: readonly Point[],
-): Promise<readonly Change[]> {
+async function stepThrough(context: Sampling, plain: Reference, sequence: readonly Call[]): Promise<readonly Change[]> {
   const { recorder, sampler } = context;
   const tables = sampler.effectOf(plain).flatMap(({ fact }) => (fact.expires ? [] : fact.subject));
   const execution = await sampler.begin(plain.scenario);
@@ -54,7 +50,7 @@ async function stepThrough(
     const { trapped } = recorder;
     const others = [...recorder.trace.slice(from), ...recorder.pending].filter(({ id }) => id !== trapped?.id);
     // A pooler makes the same call again.
-    const isOther = (call: Point): boolean =>
+    const isOther = (call: Call): boolean =>
       call.caller !== trapped?.dependency && (mayCommit(call) || call.kind === 'commit');
     if (others.some(isOther)) return [];
     return changes.filter(

@@ -1,7 +1,7 @@
 import { Execution } from '../harness/execution.ts';
 import type { Instruments } from '../harness/instruments.ts';
 import { callsOf, entryIn, type Reference } from '../harness/sampler.ts';
-import { brief, isSameTable, keyOf, type Point } from '../trace/call.ts';
+import { brief, type Call, isSameTable, keyOf } from '../trace/call.ts';
 import { WAITS } from '../trace/waits.ts';
 import type { Unseen } from './unseen.ts';
 
@@ -11,7 +11,7 @@ const REQUESTS = 2;
 const MOST_PROBES = 4;
 
 /** The poll of a scheduler is a conditional write that finds no row. */
-const changesData = ({ isDurable, isEmpty, kind }: Point): boolean => isDurable && !(isEmpty && kind === 'write');
+const changesData = ({ isDurable, isEmpty, kind }: Call): boolean => isDurable && !(isEmpty && kind === 'write');
 
 /** An entry whose cases have run in this time. */
 export interface Tried {
@@ -29,11 +29,11 @@ export async function findLateWrites<One extends Tried>(
   context: Instruments,
   tried: readonly One[],
   probe: (one: One, search: () => Promise<Unseen | undefined>) => Promise<void>,
-): Promise<readonly Point[]> {
+): Promise<readonly Call[]> {
   const { recorder, requester, learnt } = context;
   if (requester.isSilent && tried.every(({ plain }) => learnt.isSilent(entryIn(plain).name))) return [];
   // The writes of many requests follow each other closely, unlike those of a slow timer.
-  const isRare = (call: Point): boolean =>
+  const isRare = (call: Call): boolean =>
     Math.min(recorder.background.shortestGapMsOf(call), recorder.nowMs - call.startNs / 1e6) > LATEST_MS;
   let suspects = await lateSuspects(context, tried);
   let probes = 0;
@@ -41,7 +41,7 @@ export async function findLateWrites<One extends Tried>(
     const entry = entryIn(one.plain);
     const { unrelated = [] } = learnt.watched.get(entry.name) ?? {};
     // The entry behind such a write was being tested shortly before it first came.
-    const isNear = ({ startNs }: Point): boolean =>
+    const isNear = ({ startNs }: Call): boolean =>
       tried.length === 1 || (startNs / 1e6 > one.fromMs && startNs / 1e6 < one.toMs + latestMsOf(context));
     const own = suspects.filter((call) => isNear(call) && !isRare(call) && !unrelated.includes(keyOf(call)));
     await probe(one, async () => {
@@ -60,7 +60,7 @@ export const latestMsOf = ({ application }: Instruments): number =>
   Math.max(LATEST_MS, application.requests.promises?.within ?? 0);
 
 /** The writes in the background that no reference has waited for. */
-async function lateSuspects(context: Instruments, tried: readonly Tried[]): Promise<readonly Point[]> {
+async function lateSuspects(context: Instruments, tried: readonly Tried[]): Promise<readonly Call[]> {
   const { recorder, requester, application, processes } = context;
   const { ignore = [] } = application.requests;
   // A kill ends the writes that wait in its process, and a request follows each.
@@ -76,7 +76,7 @@ async function lateSuspects(context: Instruments, tried: readonly Tried[]): Prom
     LATEST_MS,
   );
   const usual = new Set([...requester.usualCalls, ...tried.flatMap(({ plain }) => callsOf(plain))].map(keyOf));
-  const isIgnored = ({ dependency, shape, writes }: Point): boolean =>
+  const isIgnored = ({ dependency, shape, writes }: Call): boolean =>
     ignore.includes(dependency) ||
     ignore.includes(shape) ||
     writes.every((table) => ignore.some((one) => isSameTable(one, table)));
@@ -92,9 +92,9 @@ async function lateSuspects(context: Instruments, tried: readonly Tried[]): Prom
 }
 
 /** Sends two requests into silence, and looks whether each is followed by one of these writes. */
-async function lateWriteOf(context: Instruments, plain: Reference, suspects: readonly Point[]) {
+async function lateWriteOf(context: Instruments, plain: Reference, suspects: readonly Call[]) {
   const { recorder } = context;
-  const listen = async (): Promise<readonly Point[]> => {
+  const listen = async (): Promise<readonly Call[]> => {
     context.run.heartbeat?.();
     await recorder.begin();
     await recorder.listen('lateWrite', latestMsOf(context), `a late "${brief(suspects[0]!)}"`);

@@ -1,13 +1,13 @@
 import type { Instruments } from '../harness/instruments.ts';
 import { callsOf, type Reference } from '../harness/sampler.ts';
-import { brief, keyOf, type Point } from '../trace/call.ts';
+import { brief, type Call, keyOf } from '../trace/call.ts';
 import { meets } from '../trace/timers.ts';
 import { WAITS } from '../trace/waits.ts';
 
 export const SLOW_TIMER_ADVICE = 'shorten a slow timer for the test, or name its command under "commands"';
 
 /** The calls between requests that write, or that look where this entry writes. */
-function straysOf({ recorder, requester }: Instruments, plain: Reference): readonly Point[] {
+function straysOf({ recorder, requester }: Instruments, plain: Reference): readonly Call[] {
   const calls = callsOf(plain);
   const usual = new Set([...requester.usualCalls, ...calls].map(keyOf));
   return recorder.background.strays.filter((call) => !usual.has(keyOf(call)) && (call.isDurable || meets(call, calls)));

@@ -2,7 +2,7 @@ import { areEqual, isRead } from '../effects/compare.ts';
 import type { Line } from '../effects/masks.ts';
 import type { Scenario } from '../harness/entry.ts';
 import type { Reference, Sampling } from '../harness/sampler.ts';
-import type { Point } from '../trace/call.ts';
+import type { Call } from '../trace/call.ts';
 import { WAITS } from '../trace/waits.ts';
 import type { Unseen } from './unseen.ts';
 
@@ -12,16 +12,16 @@ const SAMPLES = 4;
 
 /** Lets cases aim at the turns of a link that is not decoded, if they repeat. Resolves with the reason why a pass would mean nothing. */
 export async function admitTurns(context: Sampling, scenario: Scenario, link: Undecoded): Promise<readonly Unseen[]> {
-  if (scenario.origin.isRewound) return [{ ...link, obstacle: 'not-rewound' }];
+  if (scenario.origin.isRewound) return [{ ...link, untestedReason: 'not-rewound' }];
   const { withTurns } = context.recorder.filter;
   const { nodes } = context.application.services.find(({ name }) => name === link.service)!;
-  const countIn = (calls: readonly Pick<Point, 'to'>[]): number => calls.filter(({ to }) => nodes.includes(to)).length;
+  const countIn = (calls: readonly Pick<Call, 'to'>[]): number => calls.filter(({ to }) => nodes.includes(to)).length;
   for (const node of nodes) withTurns.add(node);
   // A ping or a new connection may fall into one try by chance.
   const plain = (await steadyRuns(context, scenario, countIn)) ?? (await steadyRuns(context, scenario, countIn));
   if (plain === undefined) {
     for (const node of nodes) withTurns.delete(node);
-    return [{ ...link, obstacle: 'unsteady' }];
+    return [{ ...link, untestedReason: 'unsteady' }];
   }
   context.log.leaveOut(
     `the data of ${link.service}`,
@@ -29,7 +29,7 @@ export async function admitTurns(context: Sampling, scenario: Scenario, link: Un
   );
   if (scenario.entries[0]!.storesNothing) return [];
   if (countIn(await callsOfReads(context, scenario)) === 0 || !(await showsEffect(context, plain, 2, isRead)))
-    return [{ ...link, obstacle: 'not-shown' }];
+    return [{ ...link, untestedReason: 'not-shown' }];
   // It may be the database, so a cache beside it gets the usual excuses.
   context.stores.hasDatabase = true;
   return [];
@@ -39,7 +39,7 @@ export async function admitTurns(context: Sampling, scenario: Scenario, link: Un
 async function steadyRuns(
   { recorder, sampler }: Sampling,
   scenario: Scenario,
-  countIn: (calls: readonly Pick<Point, 'to'>[]) => number,
+  countIn: (calls: readonly Pick<Call, 'to'>[]) => number,
 ): Promise<Reference | undefined> {
   await recorder.begin();
   await recorder.listen('idle', WAITS.idle.ms);
@@ -51,7 +51,7 @@ async function steadyRuns(
   return counts.size === 1 && !counts.has(0) ? plain : undefined;
 }
 
-async function callsOfReads({ recorder, sampler }: Sampling, scenario: Scenario): Promise<readonly Point[]> {
+async function callsOfReads({ recorder, sampler }: Sampling, scenario: Scenario): Promise<readonly Call[]> {
   const execution = await sampler.begin(scenario);
   await execution.complete(0, true);
   await recorder.begin();

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import type { Point } from '../trace/call.ts';
+import type { Call } from '../trace/call.ts';
 import { unconsumedIn } from './unconsumed.ts';
 
-function callOf(shape: string): Point {
+function callOf(shape: string): Call {
   const [verb, ...touches] = shape.split(' ');
   const write = { kind: 'write', writes: touches, isRemoval: verb === 'purge' };
   const own = verb === 'deliver' ? { kind: 'read', isPoll: true, isOfJob: true } : write;
-  return { protocol: 'amqp', shape, touches, ...own } as unknown as Point;
+  return { protocol: 'amqp', shape, touches, ...own } as unknown as Call;
 }
 
 test.each([

@@ -1,8 +1,8 @@
 import { traitsOf } from '@qflow/protocols';
-import { commonTo, type Point } from '../trace/call.ts';
+import { type Call, commonTo } from '../trace/call.ts';
 
 /** The publishes of a request whose loss no consumer would show. Bindings are unknown, so numbers decide where names do not. */
-export function unconsumedIn(traces: readonly (readonly Point[])[], ignore: readonly string[]): readonly Point[] {
+export function unconsumedIn(traces: readonly (readonly Call[])[], ignore: readonly string[]): readonly Call[] {
   const ofBrokers = traces.map((trace) => trace.filter(({ protocol }) => traitsOf(protocol).isBroker));
   const deliveries = ofBrokers.map((calls) =>
     calls.filter(({ kind, isPoll, isEmpty }) => kind === 'read' && isPoll && !isEmpty),

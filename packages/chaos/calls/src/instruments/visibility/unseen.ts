@@ -4,7 +4,7 @@ import type { Gap } from '../state/stores.ts';
 import { NO_PROXY } from '../trace/unscheduled.ts';
 
 /** The reasons why turns of bytes give no verdict. */
-const obstacles = {
+const untestedReasons = {
   unsteady: 'their turns do not repeat with each request',
   'not-shown': 'no read shows their effect',
   'not-rewound': 'their effect cannot be rewound',
@@ -19,7 +19,7 @@ export type Unseen = { readonly operation: string } & (
       readonly cause: 'undecoded';
       readonly service: string;
       readonly why: string;
-      readonly obstacle?: keyof typeof obstacles;
+      readonly untestedReason?: keyof typeof untestedReasons;
     }
   | { readonly cause: 'unconsumed'; readonly route: string; readonly call: string; readonly delayedIn?: string }
   | { readonly cause: 'past-proxies'; readonly service: string; readonly table: string }
@@ -48,7 +48,7 @@ export function describeUnseen(unseen: Unseen): string {
     case 'sqlite':
       return `${operation} writes to the SQLite file ${unseen.file}, which passes no proxy. Use PostgreSQL or MySQL for the test; ${orIgnore(unseen.file)}`;
     case 'undecoded':
-      return `the calls of ${operation} to ${unseen.service} give no verdict, since ${unseen.obstacle ? `${obstacles[unseen.obstacle]}, and ` : ''}${unseen.why}; ${orIgnore(unseen.service)}`;
+      return `the calls of ${operation} to ${unseen.service} give no verdict, since ${unseen.untestedReason ? `${untestedReasons[unseen.untestedReason]}, and ` : ''}${unseen.why}; ${orIgnore(unseen.service)}`;
     case 'unconsumed':
       if (unseen.delayedIn !== undefined)
         return `the queue ${unseen.delayedIn} delays the message of "${unseen.call}" in ${operation} until each case has ended. Shorten its x-message-ttl for the test; ${orIgnore(unseen.route)}`;

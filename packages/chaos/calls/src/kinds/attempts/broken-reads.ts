@@ -1,5 +1,5 @@
 import { type Attempt, NOTHING } from '../../cases/case.ts';
-import { type Alarm, brokenReadIn, compared, storedDifferences } from '../../cases/violation.ts';
+import { brokenReadIn, compared, storedDifferences, type Violation } from '../../cases/violation.ts';
 import { onlyWarns } from '../../findings/policy.ts';
 import { rules } from '../../findings/rules/catalogue.ts';
 import { linesIn, type Mismatch, mismatchOf, pathsThatDiffer, storedIn } from '../../instruments/effects/compare.ts';
@@ -23,7 +23,7 @@ interface Repeat {
 }
 
 /** By the kind of leftover, since many cases leave the same. */
-const resultsOf = once(() => new Map<string, Alarm['brokenRead']>());
+const resultsOf = once(() => new Map<string, Violation['brokenRead']>());
 
 /**
  * Sends all recorded reads after a case that has left other data. One that then fails makes a failure of any warning.
@@ -34,20 +34,21 @@ export async function withBrokenReads(
   attempt: Attempt | null,
   repeat: Repeat,
 ): Promise<Attempt | null> {
-  const alarms = attempt?.alarms ?? [];
-  const alarm = alarms.find((one) => one.when === undefined && storedDifferences(one).length > 0);
-  if (attempt === null || alarm === undefined || !hasUnsentReads(context, repeat) || brokenReadIn(alarm))
+  const violations = attempt?.violations ?? [];
+  const violation = violations.find((one) => one.when === undefined && storedDifferences(one).length > 0);
+  if (attempt === null || violation === undefined || !hasUnsentReads(context, repeat) || brokenReadIn(violation))
     return attempt;
   // Such a failure would come again, and explains any read.
-  if (alarms.some(({ rule }) => rules[rule].needsRestart || rule === 'crash' || rule === 'invariant')) return attempt;
+  if (violations.some(({ rule }) => rules[rule].needsRestart || rule === 'crash' || rule === 'invariant'))
+    return attempt;
 
   const results = resultsOf(context);
   const leftover = JSON.stringify(
-    storedDifferences(alarm).map((pair) => [pair.map((line) => line?.name), pathsThatDiffer(...pair)]),
+    storedDifferences(violation).map((pair) => [pair.map((line) => line?.name), pathsThatDiffer(...pair)]),
   );
   // A read that has had no time to recover must not decide a whole attempt.
   const key = context.verifier.isBrief && !results.has(leftover) ? `brief ${leftover}` : leftover;
-  const failure = onlyWarns(alarm.rule) ? failureFrom(alarm) : alarm;
+  const failure = onlyWarns(violation.rule) ? failureFrom(violation) : violation;
   if (!results.has(key))
     await context.verifier.checked(async () => {
       results.set(key, await findBrokenRead(context, failure, repeat));
@@ -55,12 +56,12 @@ export async function withBrokenReads(
     }, true)();
   const brokenRead = results.get(key);
   if (brokenRead === undefined) return attempt;
-  const warnings = alarms.filter(({ rule }) => onlyWarns(rule));
+  const warnings = violations.filter(({ rule }) => onlyWarns(rule));
   return {
     ...attempt,
-    alarms: [
-      { ...failure, brokenRead, isRaisedByRead: failure !== alarm },
-      ...alarms.filter((one) => one !== alarm && !warnings.includes(one)),
+    violations: [
+      { ...failure, brokenRead, isRaisedByRead: failure !== violation },
+      ...violations.filter((one) => one !== violation && !warnings.includes(one)),
     ],
   };
 }
@@ -71,7 +72,7 @@ function hasUnsentReads({ subject: { allReads = [] }, sampler }: Context, { scen
 }
 
 /** As the oracles would have judged with that read among theirs. */
-function failureFrom({ effect, comparedWith }: Alarm): Alarm {
+function failureFrom({ effect, comparedWith }: Violation): Violation {
   const { after, differences, left } = effect!;
   const gravest = (graded: Graded): Mismatch =>
     storedIn(linesIn(graded)).length > 0 ? graded : mismatchOf(allPairsIn(graded));
@@ -80,7 +81,7 @@ function failureFrom({ effect, comparedWith }: Alarm): Alarm {
   return { rule: after === 'race' ? 'no-serial-order' : 'incomplete', ...evidence };
 }
 
-async function findBrokenRead(context: Context, failure: Alarm, { scenario, orders, disturb }: Repeat) {
+async function findBrokenRead(context: Context, failure: Violation, { scenario, orders, disturb }: Repeat) {
   const { sampler, requester, processes, verifier, subject, log } = context;
   async function failing(reads: readonly Read[]) {
     const found = new Map<Read, number>();

@@ -1,5 +1,5 @@
 import type { TracedCall } from '@qflow/core';
-import type { Alarm } from '../../cases/violation.ts';
+import type { Violation } from '../../cases/violation.ts';
 import type { Instruments } from '../../instruments/harness/instruments.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
 
@@ -23,7 +23,7 @@ export class Leaks {
     this.#context = context;
   }
 
-  async find(): Promise<readonly Alarm[]> {
+  async find(): Promise<readonly Violation[]> {
     const { recorder, stores } = this.#context;
     const [last] = await this.#idleTransactions();
     if (last !== undefined) return [{ rule: 'open-transaction', subject: recorder.serviceOf(last.from).name, last }];

@@ -2,11 +2,11 @@ import { type CaseRequest, NOTHING } from '../../cases/case.ts';
 import type { Scenario } from '../../instruments/harness/entry.ts';
 import { callsOf } from '../../instruments/harness/sampler.ts';
 import { sendIntoTrap } from '../../instruments/harness/trapped.ts';
-import type { Point } from '../../instruments/trace/call.ts';
+import type { Call } from '../../instruments/trace/call.ts';
 import type { Context } from './context.ts';
 
 /** One entry of a scenario, with its calls. */
-export function caseRequest(context: Context, scenario: Scenario, calls: readonly Point[], lane = 0): CaseRequest {
+export function caseRequest(context: Context, scenario: Scenario, calls: readonly Call[], lane = 0): CaseRequest {
   const {
     name,
     path,

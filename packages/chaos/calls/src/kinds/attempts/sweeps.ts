@@ -1,5 +1,5 @@
 import type { Case } from '../../cases/case.ts';
-import { type Alarm, causeOf } from '../../cases/violation.ts';
+import { causeOf, type Violation } from '../../cases/violation.ts';
 import { isFailure } from '../../findings/policy.ts';
 import { rules } from '../../findings/rules/catalogue.ts';
 import { factOf, isStored, type LinePair, pairsIn } from '../../instruments/effects/compare.ts';
@@ -9,15 +9,15 @@ import type { Origin } from '../../instruments/harness/entry.ts';
 import type { Instruments } from '../../instruments/harness/instruments.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
 
-type Look = () => Promise<readonly Alarm[]>;
+type Look = () => Promise<readonly Violation[]>;
 
-const isDifference = (alarm: Alarm): boolean =>
-  isFailure(alarm) && alarm.mismatch !== undefined && rules[alarm.rule].check !== 'serves-again';
-const rowsIn = ({ effect, mismatch }: Alarm): readonly LinePair[] =>
+const isDifference = (violation: Violation): boolean =>
+  isFailure(violation) && violation.mismatch !== undefined && rules[violation.rule].check !== 'serves-again';
+const rowsIn = ({ effect, mismatch }: Violation): readonly LinePair[] =>
   mismatch === undefined ? [] : pairsIn(effect?.left ?? mismatch).filter(isStored);
 const rowOf = (pair: LinePair): string => `${nameOfFact(factOf(pair))} ${factOf(pair).owner} ${factOf(pair).row}`;
 
-const repaired = (failure: Alarm, command: string): Alarm => ({
+const repaired = (failure: Violation, command: string): Violation => ({
   rule: 'repaired-by-command',
   subject: failure.subject,
   failure,
@@ -25,15 +25,15 @@ const repaired = (failure: Alarm, command: string): Alarm => ({
 });
 
 /** A sweep also changes or removes older rows, which the case has never touched. Those are no damage of the case. */
-function isRepaired(before: readonly Alarm[], after: readonly Alarm[]): boolean {
+function isRepaired(before: readonly Violation[], after: readonly Violation[]): boolean {
   const damaged = before.flatMap(rowsIn).map(rowOf);
   const isOtherWork = (pair: LinePair): boolean =>
     pair[0] === undefined && factOf(pair).kind !== 'added' && !damaged.includes(rowOf(pair));
-  return after.every((alarm) => {
-    const rows = rowsIn(alarm);
+  return after.every((violation) => {
+    const rows = rowsIn(violation);
     // The same leftover may get a milder rule once a command has written beside it.
-    if (!isFailure(alarm)) return alarm.rule !== 'half-done-across-systems' || rows.every(isOtherWork);
-    return alarm.rule !== 'both-accepted' && damaged.length > 0 && rows.length > 0 && rows.every(isOtherWork);
+    if (!isFailure(violation)) return violation.rule !== 'half-done-across-systems' || rows.every(isOtherWork);
+    return violation.rule !== 'both-accepted' && damaged.length > 0 && rows.length > 0 && rows.every(isOtherWork);
   });
 }
 
@@ -44,7 +44,7 @@ export class Sweeps {
   /** Causes that no command has repaired. */
   readonly #lasting = new Set<string>();
   #hasSeenDifference = false;
-  /** Of the attempt that is under way. `subjects`: those of the alarms that its command has repaired. */
+  /** Of the attempt that is under way. `subjects`: those of the violations that its command has repaired. */
   #trial: { readonly command: string; subjects?: readonly string[] } | undefined;
 
   constructor(context: Instruments, origin: Origin) {
@@ -60,24 +60,24 @@ export class Sweeps {
       this.#hasSeenDifference = false;
       const found = await attempt();
       // The invariant is asked only until its second breach, which has to confirm the first.
-      if (found === null || !this.#hasSeenDifference || found.alarms.some(({ rule }) => rule === 'invariant'))
+      if (found === null || !this.#hasSeenDifference || found.violations.some(({ rule }) => rule === 'invariant'))
         return found;
-      const alarms: Alarm[] = [];
-      for (const alarm of found.alarms) {
-        const cause = `${causeOf(alarm)} ${rowsIn(alarm).map(rowOf)}`;
-        if (isDifference(alarm) && !known.has(cause) && !this.#lasting.has(cause))
-          known.set(cause, await this.#findCommand(alarm, attempt));
+      const violations: Violation[] = [];
+      for (const violation of found.violations) {
+        const cause = `${causeOf(violation)} ${rowsIn(violation).map(rowOf)}`;
+        if (isDifference(violation) && !known.has(cause) && !this.#lasting.has(cause))
+          known.set(cause, await this.#findCommand(violation, attempt));
         const command = known.get(cause);
         if (command === undefined) this.#lasting.add(cause);
-        alarms.push(command === undefined ? alarm : repaired(alarm, command));
+        violations.push(command === undefined ? violation : repaired(violation, command));
       }
-      return { ...found, alarms };
+      return { ...found, violations };
     };
   }
 
-  /** Gets the alarms that have outlasted the time for repairs. */
-  async afterWait(alarms: readonly Alarm[], look: Look, waitedMs: number): Promise<void> {
-    const [{ recorder, application }, trial, wrong] = [this.#context, this.#trial, alarms.filter(isDifference)];
+  /** Gets the violations that have outlasted the time for repairs. */
+  async afterWait(violations: readonly Violation[], look: Look, waitedMs: number): Promise<void> {
+    const [{ recorder, application }, trial, wrong] = [this.#context, this.#trial, violations.filter(isDifference)];
     this.#hasSeenDifference ||= wrong.length > 0;
     if (trial === undefined || trial.subjects !== undefined || wrong.length === 0) return;
     // A sweep leaves young rows alone.
@@ -87,15 +87,15 @@ export class Sweeps {
   }
 
   /** For a state that nothing else is going to judge. */
-  async excuseInPlace(alarms: readonly Alarm[], look: Look): Promise<readonly Alarm[]> {
-    for (const command of alarms.length > 0 ? this.#context.commands.names : []) {
+  async excuseInPlace(violations: readonly Violation[], look: Look): Promise<readonly Violation[]> {
+    for (const command of violations.length > 0 ? this.#context.commands.names : []) {
       await this.#run(command);
-      if ((await look()).length === 0) return alarms.map((alarm) => repaired(alarm, command));
+      if ((await look()).length === 0) return violations.map((violation) => repaired(violation, command));
     }
-    return alarms;
+    return violations;
   }
 
-  async #findCommand({ subject }: Alarm, attempt: Case['attempt']): Promise<string | undefined> {
+  async #findCommand({ subject }: Violation, attempt: Case['attempt']): Promise<string | undefined> {
     try {
       for (const command of this.#context.commands.names) {
         // Its work on the items of earlier cases must not count as an effect of this one.

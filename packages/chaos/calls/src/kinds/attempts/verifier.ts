@@ -1,6 +1,6 @@
 import { runInvariant } from '@qflow/systems';
 import type { Attempt, Case } from '../../cases/case.ts';
-import { type Alarm, causeOf, compared, storedDifferences } from '../../cases/violation.ts';
+import { causeOf, compared, storedDifferences, type Violation } from '../../cases/violation.ts';
 import { rules } from '../../findings/rules/catalogue.ts';
 import { storedIn } from '../../instruments/effects/compare.ts';
 import { exchangeOf, NotServed } from '../../instruments/harness/entry.ts';
@@ -49,8 +49,8 @@ export class Verifier {
     return this.#cutShort !== undefined;
   }
 
-  hasWaitedFor(alarm: Alarm): boolean {
-    return this.#waitedOut.has(causeOf(alarm)) || this.#cutShort?.has(causeOf(alarm)) === true;
+  hasWaitedFor(violation: Violation): boolean {
+    return this.#waitedOut.has(causeOf(violation)) || this.#cutShort?.has(causeOf(violation)) === true;
   }
 
   /** Gives each wrong state hardly any time. The breach of an invariant may outlast its attempt, so that keeps all. */
@@ -67,14 +67,14 @@ export class Verifier {
   }
 
   /**
-   * Looks until there is no alarm, or the time for repairs is over.
+   * Looks until there is no violation, or the time for repairs is over.
    * @param isBrief a half-done request gets no more time than a known cause. The caller must not fail the case on it
    */
-  async untilRight(look: () => Promise<readonly Alarm[]>, isBrief = false): Promise<readonly Alarm[]> {
+  async untilRight(look: () => Promise<readonly Violation[]>, isBrief = false): Promise<readonly Violation[]> {
     const { recorder, processes } = this.#context;
     await processes.revive();
     const beganMs = recorder.nowMs;
-    const isCutShort = ({ rule }: Alarm): boolean => isBrief && rule === 'half-done';
+    const isCutShort = ({ rule }: Violation): boolean => isBrief && rule === 'half-done';
     for (
       let pauseMs: number = WAITS.repair.firstPauseMs;
       ;
@@ -82,17 +82,17 @@ export class Verifier {
     ) {
       const waitedMs = recorder.nowMs - beganMs;
       const { length: calls } = recorder.trace;
-      const alarms = await look();
-      if (alarms.length === 0) this.#slowestRepairMs = Math.max(this.#slowestRepairMs, waitedMs);
-      const limitMs = Math.max(0, ...alarms.map((alarm) => this.#limitMs(alarm, isCutShort(alarm))));
-      const isWhole = waitedMs >= limitMs || (await this.#isPastRepair(alarms, limitMs, calls));
-      if (isWhole || (this.isBrief && alarms.every((alarm) => waitedMs >= this.#briefMs(alarm)))) {
+      const violations = await look();
+      if (violations.length === 0) this.#slowestRepairMs = Math.max(this.#slowestRepairMs, waitedMs);
+      const limitMs = Math.max(0, ...violations.map((violation) => this.#limitMs(violation, isCutShort(violation))));
+      const isWhole = waitedMs >= limitMs || (await this.#isPastRepair(violations, limitMs, calls));
+      if (isWhole || (this.isBrief && violations.every((violation) => waitedMs >= this.#briefMs(violation)))) {
         const causes = isWhole ? this.#waitedOut : this.#cutShort!;
-        for (const alarm of alarms) if (!isWhole || !isCutShort(alarm)) causes.add(causeOf(alarm));
+        for (const violation of violations) if (!isWhole || !isCutShort(violation)) causes.add(causeOf(violation));
         this.#hasLeftHalfDone ||=
-          isWhole && limitMs > WAITS.repair.leastMs && alarms.some(({ rule }) => rule === 'half-done');
-        await this.#sweeps.afterWait(alarms, look, waitedMs);
-        return alarms;
+          isWhole && limitMs > WAITS.repair.leastMs && violations.some(({ rule }) => rule === 'half-done');
+        await this.#sweeps.afterWait(violations, look, waitedMs);
+        return violations;
       }
       recorder.tellWait(
         'the application to put a wrong state right (promises.within)',
@@ -105,7 +105,7 @@ export class Verifier {
   }
 
   /**
-   * Adds the alarms of exits, leaks, lost service and the invariant to an attempt, and leaves the application fit for the next.
+   * Adds the violations of exits, leaks, lost service and the invariant to an attempt, and leaves the application fit for the next.
    * @param mayBreakService a plain request has to work after it, also where nothing else went wrong
    */
   checked(attempt: Case['attempt'], mayBreakService: boolean): Case['attempt'] {
@@ -121,42 +121,42 @@ export class Verifier {
       });
       await recorder.tap.release('deliver');
       await deferral.finish();
-      return found && { ...found, alarms: await this.#aftermath(found, mayBreakService) };
+      return found && { ...found, violations: await this.#aftermath(found, mayBreakService) };
     });
   }
 
-  async #aftermath(attempt: Attempt, mayBreakService: boolean): Promise<readonly Alarm[]> {
+  async #aftermath(attempt: Attempt, mayBreakService: boolean): Promise<readonly Violation[]> {
     const { processes, sandbox } = this.#context;
     const leaks = await this.#leaks.find();
     // A leak explains a later hang.
-    const alarms =
+    const violations =
       leaks.length > 0
-        ? [...attempt.alarms.filter(({ rule }) => rules[rule].check !== 'serves-again'), ...leaks]
-        : [...attempt.alarms];
+        ? [...attempt.violations.filter(({ rule }) => rules[rule].check !== 'serves-again'), ...leaks]
+        : [...attempt.violations];
     const subject = this.#context.requester.foreignReads.find();
     // It explains every other difference of the reads.
     if (subject !== undefined)
-      alarms.splice(
+      violations.splice(
         0,
         Infinity,
         { rule: 'foreign-read', subject },
-        ...alarms.filter(({ rule }) => rules[rule].check !== 'correct-reads'),
+        ...violations.filter(({ rule }) => rules[rule].check !== 'correct-reads'),
       );
-    const needsRestart = (): boolean => alarms.some(({ rule }) => rules[rule].needsRestart);
+    const needsRestart = (): boolean => violations.some(({ rule }) => rules[rule].needsRestart);
     const breach = await this.invariant();
     // A plain request would get a fresh fork, which no case has touched.
-    const mayBeBroken = !sandbox?.forks && (mayBreakService || alarms.length > 0);
-    if (!needsRestart() && mayBeBroken) alarms.push(...(await this.#plainRequest()));
+    const mayBeBroken = !sandbox?.forks && (mayBreakService || violations.length > 0);
+    if (!needsRestart() && mayBeBroken) violations.push(...(await this.#plainRequest()));
     for (const { event, how, error } of (await processes.newExits()).slice(0, 1))
-      alarms.unshift({ rule: 'crash', subject: event.node, exit: event, how, error });
-    if ((breach.length > 0 && this.#invariantBreaches === 1) || alarms.some(({ rule }) => rules[rule].needsNewData))
+      violations.unshift({ rule: 'crash', subject: event.node, exit: event, how, error });
+    if ((breach.length > 0 && this.#invariantBreaches === 1) || violations.some(({ rule }) => rules[rule].needsNewData))
       await this.startAnew();
     else if (needsRestart()) await this.#restart();
-    return [...alarms, ...breach];
+    return [...violations, ...breach];
   }
 
   /** A request on a fresh item has to be acknowledged, and to change every table that it changes otherwise. */
-  #plainRequest(): Promise<readonly Alarm[]> {
+  #plainRequest(): Promise<readonly Violation[]> {
     const { sampler } = this.#context;
     const subject = 'a plain request';
     return this.untilRight(async () => {
@@ -179,17 +179,17 @@ export class Verifier {
   }
 
   /** Where the data of a breach stays, the command says nothing about the cases after the one that has repeated it. */
-  async invariant(): Promise<readonly Alarm[]> {
+  async invariant(): Promise<readonly Violation[]> {
     const { application, run } = this.#context;
     if (application.invariant === undefined || this.#invariantBreaches > 1) return [];
-    async function look(): Promise<readonly Alarm[]> {
+    async function look(): Promise<readonly Violation[]> {
       const { code, summary } = await runInvariant(application, run.cluster);
       if (code === null) throw new Error(`the command of "invariant" ${summary}`);
       return code === 0 ? [] : [{ rule: 'invariant', subject: 'the command', summary }];
     }
-    const alarms = await this.#sweeps.excuseInPlace(await this.untilRight(look), look);
-    this.#invariantBreaches = alarms[0]?.rule === 'invariant' ? this.#invariantBreaches + 1 : 0;
-    return alarms;
+    const violations = await this.#sweeps.excuseInPlace(await this.untilRight(look), look);
+    this.#invariantBreaches = violations[0]?.rule === 'invariant' ? this.#invariantBreaches + 1 : 0;
+    return violations;
   }
 
   /** A lock in a store outlasts a restart. */
@@ -211,47 +211,49 @@ export class Verifier {
    * the look began. A retry is worth repeating all the same.
    * @param calls the length of the trace before the look
    */
-  async #isPastRepair(alarms: readonly Alarm[], limitMs: number, calls: number): Promise<boolean> {
+  async #isPastRepair(violations: readonly Violation[], limitMs: number, calls: number): Promise<boolean> {
     const { recorder, sandbox } = this.#context;
-    const isOfRows = (alarm: Alarm): boolean =>
-      this.#limitMs(alarm, false) === 0 ||
-      (storedDifferences(alarm).length > 0 &&
-        alarm.when === undefined &&
-        rules[alarm.rule].check !== 'retry-completes');
-    if (!sandbox?.forks || limitMs > WAITS.repair.leastMs || !alarms.every(isOfRows)) return false;
+    const isOfRows = (violation: Violation): boolean =>
+      this.#limitMs(violation, false) === 0 ||
+      (storedDifferences(violation).length > 0 &&
+        violation.when === undefined &&
+        rules[violation.rule].check !== 'retry-completes');
+    if (!sandbox?.forks || limitMs > WAITS.repair.leastMs || !violations.every(isOfRows)) return false;
     await recorder.rest(WAITS.silence.ms);
     return (await recorder.isOver()) && !recorder.trace.slice(calls).some(({ isDurable }) => isDurable);
   }
 
-  #briefMs(alarm: Alarm): number {
+  #briefMs(violation: Violation): number {
     // Its server would be restarted, so a second attempt may not meet the same state.
-    if (alarm.rule === 'no-recovery') return this.#limitMs(alarm, false);
+    if (violation.rule === 'no-recovery') return this.#limitMs(violation, false);
     if (this.#context.requester.isSilent && this.#slowestRepairMs < WAITS.repair.firstPauseMs)
       return WAITS.repair.firstPauseMs;
-    return Math.max(WAITS.repair.leastMs, this.#limitMs(alarm, true));
+    return Math.max(WAITS.repair.leastMs, this.#limitMs(violation, true));
   }
 
-  #limitMs(alarm: Alarm, isBrief: boolean): number {
+  #limitMs(violation: Violation, isBrief: boolean): number {
     const { requester, recorder, application, budget } = this.#context;
     const { hasBackground, withinMs } = requester;
-    if (alarm.rule === 'minor-difference' || alarm.rule === 'response-in-race' || alarm.rule === 'both-won') return 0;
+    if (violation.rule === 'minor-difference' || violation.rule === 'response-in-race' || violation.rule === 'both-won')
+      return 0;
     // Where no worker takes a request up, only a pool or a cache heals by itself.
     const isFinal =
       !budget.awaitsRepairs &&
       !recorder.background.mayLeaveWork(callsOf(this.#plain)) &&
-      !['no-recovery', 'stale-read'].includes(alarm.rule);
+      !['no-recovery', 'stale-read'].includes(violation.rule);
     if (isFinal && application.requests.promises?.within === undefined) return WAITS.repair.leastMs;
     const polls = recorder.timers.flatMap(({ calls }) => calls).filter((poll) => meets(poll, callsOf(this.#plain)));
-    if (isBrief || this.#waitedOut.has(causeOf(alarm)))
+    if (isBrief || this.#waitedOut.has(causeOf(violation)))
       return Math.min(
         withinMs,
         Math.max(
           2 * this.#slowestRepairMs,
           2 * recorder.background.periodMs(polls),
-          rules[alarm.rule].mayHeal ? WAITS.repair.leastMs : 0,
+          rules[violation.rule].mayHeal ? WAITS.repair.leastMs : 0,
         ),
       );
-    const mayHeal = hasBackground || rules[alarm.rule].mayHeal || application.requests.promises?.within !== undefined;
+    const mayHeal =
+      hasBackground || rules[violation.rule].mayHeal || application.requests.promises?.within !== undefined;
     return mayHeal ? withinMs : WAITS.repair.leastMs;
   }
 }

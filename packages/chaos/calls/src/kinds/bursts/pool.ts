@@ -1,22 +1,22 @@
 import type { TracedCall } from '@qflow/core';
 import { groupsOf } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
-import type { Point } from '../../instruments/trace/call.ts';
+import type { Call } from '../../instruments/trace/call.ts';
 
 /** The way in which a request uses a pool. */
 export interface PoolUse {
   /** Its first call on a connection. It has no lock there yet, so its duplicates get as far. */
-  readonly point: Point;
+  readonly point: Call;
   /** Its last call there before it takes a second connection, while it may still hold the first. */
-  readonly beforeSecond?: Point;
+  readonly beforeSecond?: Call;
 }
 
-const endsTransaction = ({ kind }: Point): boolean => kind === 'commit' || kind === 'rollback';
-const isToDatabase = ({ protocol }: Point): boolean =>
+const endsTransaction = ({ kind }: Call): boolean => kind === 'commit' || kind === 'rollback';
+const isToDatabase = ({ protocol }: Call): boolean =>
   traitsOf(protocol).effect === 'stores' && !traitsOf(protocol).usuallyCaches;
 
 /** Outside a transaction, a connection that is kept looks like a pool that takes turns. Only a burst tells them apart. */
-export function poolUseIn(calls: readonly Point[]): PoolUse | undefined {
+export function poolUseIn(calls: readonly Call[]): PoolUse | undefined {
   const own = calls.filter(({ isOfJob, isOneWay }) => !isOfJob && !isOneWay);
   const changes = groupsOf(own, ({ from, to }) => `${from} ${to}`).flatMap((same) =>
     same.flatMap((call, place) => {

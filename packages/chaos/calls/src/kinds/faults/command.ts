@@ -1,13 +1,13 @@
 import type { CaseStep } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
 import type { Attempt } from '../../cases/case.ts';
-import { type Alarm, compared, minorAlarm, minorIn } from '../../cases/violation.ts';
+import { compared, minorIn, minorViolation, type Violation } from '../../cases/violation.ts';
 import { linesIn, pairsIn, storedIn } from '../../instruments/effects/compare.ts';
 import { STEP } from '../../instruments/effects/facts.ts';
 import type { Line } from '../../instruments/effects/masks.ts';
 import { isWrittenBy } from '../../instruments/effects/roles.ts';
 import { sendIntoTrap } from '../../instruments/harness/trapped.ts';
-import type { Point } from '../../instruments/trace/call.ts';
+import type { Call } from '../../instruments/trace/call.ts';
 import { type Habits, leasesIn } from './command-habits.ts';
 import { describeFault, isOfEntry, LANES, stepsOfRequest } from './inject.ts';
 import type { FaultContext } from './model.ts';
@@ -17,10 +17,10 @@ import { sendAndRest, sendWithFault } from './write.ts';
 
 export const LANES_OF_COMMAND = LANES.with(0, 'the command');
 
-const isUnfinished = ({ rule }: Alarm): boolean => rule === 'incomplete' || rule === 'lost-job';
+const isUnfinished = ({ rule }: Violation): boolean => rule === 'incomplete' || rule === 'lost-job';
 
 /** After a disturbed run and the next one, the work of one run is done, and none of it twice. */
-export function judgeRuns(found: readonly Line[], expected: Expected): readonly Alarm[] {
+export function judgeRuns(found: readonly Line[], expected: Expected): readonly Violation[] {
   const { whole, twice, grader } = expected;
   const [ofOne, ofTwo] = [grader.grade(whole, found), grader.grade(twice, found)];
   const [nearest] = [ofOne, ofTwo]
@@ -39,7 +39,7 @@ export function judgeRuns(found: readonly Line[], expected: Expected): readonly 
 export async function faultCommand(
   context: FaultContext,
   { leases }: Habits,
-  point: Point,
+  point: Call,
   fault: CallFault,
 ): Promise<Attempt | null> {
   const { sampler, plain, model, verifier, stores, recorder } = context;
@@ -50,12 +50,17 @@ export async function faultCommand(
   const command = isOfEntry(context, point) ? reply.entry.name : undefined;
   const { event, mark } = describeFault(context, point, fault, expected.calls, command);
   const steps: CaseStep[] = [...stepsOfRequest(context, reply, execution.words, mark)];
-  const attempt = (alarms: readonly Alarm[]): Attempt => ({ event, alarms, steps, lanes: LANES_OF_COMMAND });
+  const attempt = (violations: readonly Violation[]): Attempt => ({
+    event,
+    violations,
+    steps,
+    lanes: LANES_OF_COMMAND,
+  });
   if (reply.meaning === 'timeout') return attempt([{ rule: 'hang', subject: point.dependency, sender: 'request' }]);
 
-  async function graded(alarm: Alarm): Promise<Alarm> {
-    if (!isUnfinished(alarm)) return { ...alarm, when: 'retried' };
-    const evidence = compared(alarm.mismatch!);
+  async function graded(violation: Violation): Promise<Violation> {
+    if (!isUnfinished(violation)) return { ...violation, when: 'retried' };
+    const evidence = compared(violation.mismatch!);
     const changes = await stores.changes();
     // A lock that no run releases is left without a fault too. It shows in a run that never gets to its database.
     const isTurnedAway =
@@ -66,8 +71,8 @@ export async function faultCommand(
       return { rule: 'blocked-retry', status: execution.replies[0]!.code, ...evidence };
     // No command can send a mail exactly once. But it learns of a mail that has failed, and can keep that one due.
     const hasSeenFailure = !isKill(fault) && evidence.mismatch.missing.some(({ fact }) => isWrittenBy(fact, point));
-    const excused = hasSeenFailure ? alarm : withBestEffort(alarm, expected);
-    return excused === alarm ? { rule: 'stuck-retry', ...evidence } : { rule: 'lost-message', ...evidence };
+    const excused = hasSeenFailure ? violation : withBestEffort(violation, expected);
+    return excused === violation ? { rule: 'stuck-retry', ...evidence } : { rule: 'lost-message', ...evidence };
   }
   const judge = async () => judgeRuns(sampler.linesOf(await execution.observe()), expected);
   steps.push({ lane: 0, kind: 'note', text: 'the next run' }, ...(await sendAndRest(context, execution)));
@@ -77,20 +82,20 @@ export async function faultCommand(
       return [{ rule: 'hang', subject: 'the next run', sender: 'retry' }];
     // The claim of the disturbed run may have expired by now.
     if (looks++ > 0 && (await judge()).some(isUnfinished)) await sendAndRest(context, execution);
-    const alarms: Alarm[] = [];
-    for (const alarm of await judge()) alarms.push(await graded(alarm));
-    return alarms;
+    const violations: Violation[] = [];
+    for (const violation of await judge()) violations.push(await graded(violation));
+    return violations;
   });
   const [first] = lasting;
   const isHonest = first?.rule === 'stuck-retry' && !isKill(fault) && (await hasNotedFailure(context, point, first));
-  return attempt(isHonest ? [minorAlarm('error-path', first.mismatch)] : lasting);
+  return attempt(isHonest ? [minorViolation('error-path', first.mismatch)] : lasting);
 }
 
 /** Whether a row has a value such as `failed`, which a sound run has neither at this call nor in the end. */
 async function hasNotedFailure(
   context: FaultContext,
-  point: Point,
-  { mismatch }: Alarm<'stuck-retry'>,
+  point: Call,
+  { mismatch }: Violation<'stuck-retry'>,
 ): Promise<boolean> {
   const { sampler, plain, recorder, model } = context;
   const { whole, grader } = model.expected();

@@ -4,7 +4,7 @@ import type { Reply } from '../../instruments/harness/entry.ts';
 import type { Instruments } from '../../instruments/harness/instruments.ts';
 import { sendIntoTrap } from '../../instruments/harness/trapped.ts';
 import type { Words } from '../../instruments/harness/words.ts';
-import { brief, isSame, type Point } from '../../instruments/trace/call.ts';
+import { brief, type Call, isSame } from '../../instruments/trace/call.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
 import { type CallFault, isKill } from './plan.ts';
 
@@ -16,13 +16,13 @@ const actions: Partial<Record<CallFault, Trap['action']>> = {
 };
 
 /** A command calls over the links of the first server. */
-export const isOfEntry = ({ requester }: Instruments, { from, isOfJob }: Point): boolean =>
+export const isOfEntry = ({ requester }: Instruments, { from, isOfJob }: Call): boolean =>
   !isOfJob && from === requester.servers[0]!.name;
 
 /** Sends a request, with a fault at one of its calls. Null: the call was not made. */
 export async function inject(
   context: Instruments,
-  point: Point,
+  point: Call,
   fault: CallFault,
   send: () => Promise<Reply>,
 ): Promise<Reply | null> {
@@ -59,9 +59,9 @@ export async function inject(
 /** @param calls those of the request without a fault @param command the one that has made the call */
 export function describeFault(
   { application }: Instruments,
-  point: Point,
+  point: Call,
   fault: CallFault,
-  calls: readonly Point[] = [],
+  calls: readonly Call[] = [],
   command?: string,
 ) {
   const [caller, { dependency }] = [command ?? point.caller, point];
@@ -85,11 +85,11 @@ export function describeFault(
 /** The present trace, with the request in one lane and its jobs in the other. */
 export function stepsOfRequest({ recorder }: Instruments, reply: Reply, words: Words, mark = ''): readonly CaseStep[] {
   const { trace, trapped } = recorder;
-  const laneOf = ({ isOfJob }: Point) => (isOfJob ? 1 : 0);
+  const laneOf = ({ isOfJob }: Call) => (isOfJob ? 1 : 0);
   const faultAt = trapped === undefined ? 0 : trace.indexOf(trapped) + 1;
   const responseAt = trace.findLastIndex(({ isOfJob }) => !isOfJob) + 1;
   const [early, late] = [Math.min(faultAt, responseAt), Math.max(faultAt, responseAt)];
-  const stepsOf = (calls: readonly Point[]) =>
+  const stepsOf = (calls: readonly Call[]) =>
     callSteps(calls, laneOf, (call) => call === trapped || call.kind === 'write');
   const fault: readonly CaseStep[] =
     trapped === undefined ? [] : [{ lane: laneOf(trapped), kind: 'fault', text: mark }];

@@ -1,4 +1,4 @@
-import { type Alarm, compared } from '../../cases/violation.ts';
+import { compared, type Violation } from '../../cases/violation.ts';
 import { STEP } from '../../instruments/effects/facts.ts';
 import { fieldsOf } from '../../instruments/effects/fields.ts';
 import type { Line } from '../../instruments/effects/masks.ts';
@@ -7,7 +7,7 @@ import type { Execution } from '../../instruments/harness/execution.ts';
 import { isJob } from '../../instruments/harness/profile.ts';
 import { callsOf, entryIn } from '../../instruments/harness/sampler.ts';
 import { untilTrapped } from '../../instruments/harness/trapped.ts';
-import type { Point } from '../../instruments/trace/call.ts';
+import type { Call } from '../../instruments/trace/call.ts';
 import { sees } from '../../instruments/trace/timers.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
 import type { Context } from '../attempts/context.ts';
@@ -31,7 +31,7 @@ export async function learnJobStates(context: Context): Promise<JobStates | unde
   if (writes.length === 0 || !plain.samples[0]!.replies[0]!.progress || requester.gateBefore(entryIn(plain)))
     return undefined;
   const [passing, ends]: [Shown[], Shown[]] = [[], []];
-  async function watch(point?: Point): Promise<boolean> {
+  async function watch(point?: Call): Promise<boolean> {
     const execution = await sampler.begin(plain.scenario);
     await recorder.begin(point, 'hold-request');
     const request = execution.send();
@@ -57,19 +57,24 @@ export async function learnJobStates(context: Context): Promise<JobStates | unde
   return { passing, ends };
 }
 
-/** A job that has not done its work is sound if its read says so. @param found the effect that has raised the alarm */
+/** A job that has not done its work is sound if its read says so. @param found the effect that has raised the violation */
 export async function judgeJobEnd(
   context: Context,
   { jobStates, expected }: { readonly jobStates?: JobStates | undefined; expected(): Expected },
   execution: Execution,
-  alarm: Alarm,
+  violation: Violation,
   found: readonly Line[],
-): Promise<readonly Alarm[]> {
-  if (!jobStates || !execution.replies[0]?.progress || (alarm.rule !== 'lost-job' && alarm.rule !== 'incomplete'))
-    return [alarm];
+): Promise<readonly Violation[]> {
+  if (
+    !jobStates ||
+    !execution.replies[0]?.progress ||
+    (violation.rule !== 'lost-job' && violation.rule !== 'incomplete')
+  )
+    return [violation];
   const { shown, isPromised } = await progressOf(context, execution);
   const end = judgeJobState(shown, jobStates);
-  if (end !== 'failed') return [alarm.rule === 'lost-job' && end.length > 0 ? { ...alarm, stuckAt: end } : alarm];
+  if (end !== 'failed')
+    return [violation.rule === 'lost-job' && end.length > 0 ? { ...violation, stuckAt: end } : violation];
   const { calls, whole, grader } = expected();
   const isOfJobAlone = ({ fact }: Line): boolean => {
     const writers = calls.filter((call) => call.isDurable && isWrittenBy(fact, call));
@@ -80,6 +85,6 @@ export async function judgeJobEnd(
   // A balance that a failed job has moved is wrong, whatever the job says.
   const isWrong = (line: Line): boolean =>
     grader.isInsistedOn(line) || [...line.fields.values()].some((text) => text.startsWith(STEP));
-  if (!isPromised || left.some(isWrong)) return [alarm];
-  return left.length === 0 ? [] : [{ rule: 'failed-job', left, ...compared(alarm.mismatch) }];
+  if (!isPromised || left.some(isWrong)) return [violation];
+  return left.length === 0 ? [] : [{ rule: 'failed-job', left, ...compared(violation.mismatch) }];
 }

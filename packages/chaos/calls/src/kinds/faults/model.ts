@@ -2,7 +2,7 @@ import type { Attempt, Case } from '../../cases/case.ts';
 import { recordsAttempt } from '../../instruments/effects/attempts.ts';
 import { compare, pairsIn } from '../../instruments/effects/compare.ts';
 import { callsOf, entryIn } from '../../instruments/harness/sampler.ts';
-import { commonTo, isOneOf, type Point } from '../../instruments/trace/call.ts';
+import { type Call, commonTo, isOneOf } from '../../instruments/trace/call.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
 import { type Context, once } from '../attempts/context.ts';
 import { learnJobStates } from './job-end.ts';
@@ -13,7 +13,7 @@ import type { Expected } from './oracle.ts';
 export interface Model {
   readonly isRetried: boolean;
   /** Durable calls that the request makes only after a pause, as at the start of a rate limit's window. */
-  readonly afterPause: readonly Point[];
+  readonly afterPause: readonly Call[];
   readonly jobStates?: JobStates | undefined;
   /** The status that a repeat gets. */
   readonly repeatCode: number;
@@ -59,7 +59,7 @@ export const faultCase = (
 });
 
 /** The first use of an entry follows the idle time. A call of that use counts if it comes again after another pause. */
-async function callsAfterPause({ requester, recorder, learnt, sampler, plain }: Context): Promise<readonly Point[]> {
+async function callsAfterPause({ requester, recorder, learnt, sampler, plain }: Context): Promise<readonly Call[]> {
   const { calls } = learnt.watched.get(entryIn(plain).name) ?? (await requester.profileOf(entryIn(plain)));
   const rare = calls.filter((call) => call.isDurable && !call.isOfJob && !isOneOf(call, callsOf(plain)));
   if (rare.length === 0) return [];

@@ -1,5 +1,5 @@
 import { traitsOf } from '@qflow/protocols';
-import { type Alarm, compared, minorAlarm, minorIn, withEffect } from '../../cases/violation.ts';
+import { compared, minorIn, minorViolation, type Violation, withEffect } from '../../cases/violation.ts';
 import type { HalfDone } from '../../findings/rules/half-done.ts';
 import {
   isRead,
@@ -16,7 +16,7 @@ import type { Line } from '../../instruments/effects/masks.ts';
 import { isNamedNotice, isNamedPayment } from '../../instruments/effects/names.ts';
 import { isSent, isWrittenBy } from '../../instruments/effects/roles.ts';
 import { isError } from '../../instruments/effects/status.ts';
-import { isSame, type Point } from '../../instruments/trace/call.ts';
+import { type Call, isSame } from '../../instruments/trace/call.ts';
 import { isTurn } from '../../instruments/trace/unscheduled.ts';
 
 /** The request without a fault. */
@@ -26,28 +26,28 @@ export interface Expected {
   readonly none: readonly Line[];
   /** After the request and its repeat. */
   readonly twice: readonly Line[];
-  readonly calls: readonly Point[];
+  readonly calls: readonly Call[];
   readonly grader: Grader;
 }
 
 export const WITHOUT_REQUEST = 'without the request';
 
-const isGrave = ({ rule }: Alarm): boolean => rule !== 'repeated-message';
-const sends = ({ protocol }: Point): boolean => traitsOf(protocol).effect === 'sends';
+const isGrave = ({ rule }: Violation): boolean => rule !== 'repeated-message';
+const sends = ({ protocol }: Call): boolean => traitsOf(protocol).effect === 'sends';
 
 /** An acknowledged request has its whole effect, once. */
-export function judgeAcknowledged(found: readonly Line[], expected: Expected): readonly Alarm[] {
+export function judgeAcknowledged(found: readonly Line[], expected: Expected): readonly Violation[] {
   const differences = expected.grader.grade(expected.whole, found);
   return withEffect({ after: 'success', differences }, judgeWhole(found, expected, differences));
 }
 
-function judgeWhole(found: readonly Line[], expected: Expected, mismatch: Graded): readonly Alarm[] {
+function judgeWhole(found: readonly Line[], expected: Expected, mismatch: Graded): readonly Violation[] {
   const { none, grader } = expected;
-  const alarms = [...judgeService(mismatch, expected), ...judgeRepeats(mismatch, grader)];
-  if (alarms.some(isGrave)) return alarms;
-  if (mismatch.missing.length === 0 && alarms.length > 0) return alarms;
+  const violations = [...judgeService(mismatch, expected), ...judgeRepeats(mismatch, grader)];
+  if (violations.some(isGrave)) return violations;
+  if (mismatch.missing.length === 0 && violations.length > 0) return violations;
   if (mismatch.missing.length === 0 && !mismatch.extra.some((line) => grader.isInsistedOn(line)))
-    return [...(mismatch.extra.length > 0 ? [minorAlarm('error-path', mismatch)] : []), ...minorIn(mismatch)];
+    return [...(mismatch.extra.length > 0 ? [minorViolation('error-path', mismatch)] : []), ...minorIn(mismatch)];
   const missing = storedIn(mismatch.missing);
   if (missing.length === 0 && mismatch.missing.length > 0 && storedIn(grader.grade(none, found).extra).length > 0)
     return [{ rule: 'stale-read', after: 'success', ...compared(mismatch) }];
@@ -61,8 +61,8 @@ function judgeWhole(found: readonly Line[], expected: Expected, mismatch: Graded
 export function judgeUnacknowledged(
   found: readonly Line[],
   expected: Expected,
-  trace: readonly Point[],
-): readonly Alarm[] {
+  trace: readonly Call[],
+): readonly Violation[] {
   const { whole, none, grader } = expected;
   const [left, differences] = [grader.grade(none, found), grader.grade(whole, found)];
   if (allPairsIn(differences).length === 0) return [];
@@ -77,17 +77,17 @@ export function judgeUnacknowledged(
 function judgePart(
   found: readonly Line[],
   expected: Expected,
-  trace: readonly Point[],
+  trace: readonly Call[],
   left: Graded,
   mismatch: Graded,
-): readonly Alarm[] {
+): readonly Violation[] {
   const { calls, grader } = expected;
   const repeats = judgeRepeats(mismatch, grader).filter(isGrave);
   const outage = judgeService(mismatch, expected);
   const [stays, missing] = [storedIn(left.extra), storedIn(mismatch.missing)];
   // A half-done change explains a read that fails.
-  const alarms = [...(stays.length > 0 && missing.length > 0 ? [] : outage), ...repeats];
-  if (alarms.length > 0) return alarms;
+  const violations = [...(stays.length > 0 && missing.length > 0 ? [] : outage), ...repeats];
+  if (violations.length > 0) return violations;
 
   const progress = progressOf(calls, trace);
   if (
@@ -102,7 +102,7 @@ function judgePart(
       (line) => line.fact.kind === 'added' && isQueried(line.fact, found) && !grader.isInsistedOn(line),
     )
   )
-    return [minorAlarm('unseen-by-reads', left, WITHOUT_REQUEST)];
+    return [minorViolation('unseen-by-reads', left, WITHOUT_REQUEST)];
   const isTorn = isTornInOneStore(progress, stays, mismatch) || isTornInTurns(calls, trace);
   return [
     {
@@ -116,10 +116,10 @@ function judgePart(
 }
 
 /** The durable calls of a failed request itself. `unusual`: those of its error path. */
-type Progress = Readonly<Record<'usual' | 'undone' | 'unusual', readonly Point[]> & { callsOut: boolean }>;
+type Progress = Readonly<Record<'usual' | 'undone' | 'unusual', readonly Call[]> & { callsOut: boolean }>;
 
-function progressOf(calls: readonly Point[], trace: readonly Point[]): Progress {
-  const isOwn = ({ isDurable, isOfJob }: Point): boolean => isDurable && !isOfJob;
+function progressOf(calls: readonly Call[], trace: readonly Call[]): Progress {
+  const isOwn = ({ isDurable, isOfJob }: Call): boolean => isDurable && !isOfJob;
   const usual = calls.filter(isOwn);
   return {
     usual,
@@ -159,7 +159,7 @@ function isTornInOneStore(
   const missing = storedIn(mismatch.missing);
   if (callsOut && pairsIn(mismatch).some(isInterim)) return false;
   return undone.some((call) => {
-    const isToStore = ({ dependency }: Point): boolean => dependency === call.dependency;
+    const isToStore = ({ dependency }: Call): boolean => dependency === call.dependency;
     const tables = usual.filter(isToStore).flatMap(({ writes }) => writes);
     const isTakenBack = unusual.some((one) => isToStore(one) && one.writes.some((table) => tables.includes(table)));
     if (sends(call) || isTakenBack) return false;
@@ -174,7 +174,7 @@ function isTornInOneStore(
 }
 
 /** Only one store can hold the half that the reads show. A turn after the broken one may have marked the request as failed. */
-function isTornInTurns(calls: readonly Point[], trace: readonly Point[]): boolean {
+function isTornInTurns(calls: readonly Call[], trace: readonly Call[]): boolean {
   const writes = calls.filter((call) => call.isDurable || isTurn(call));
   const turns = trace.filter(isTurn);
   const brokenAt = turns.findIndex(({ outcome }) => outcome === 'broken');
@@ -192,7 +192,7 @@ const isInterim = ([expected, found]: ReturnType<typeof pairsIn>[number]): boole
 const isLeftToJob = (missing: readonly Line[], { calls }: Expected): boolean =>
   missing.length > 0 && missing.every(({ fact }) => calls.some((call) => call.isOfJob && isWrittenBy(fact, call)));
 
-function judgeService({ extra }: Mismatch, { none }: Expected): readonly Alarm[] {
+function judgeService({ extra }: Mismatch, { none }: Expected): readonly Violation[] {
   const broken = extra.find((line) => isError(line.fact.status) && !none.some(({ text }) => text === line.text));
   return broken === undefined
     ? []
@@ -200,7 +200,7 @@ function judgeService({ extra }: Mismatch, { none }: Expected): readonly Alarm[]
 }
 
 /** One row more, a counter that has moved further, or a greater count of `once`. */
-export function judgeRepeats(mismatch: Mismatch, { isMessage }: Grader): readonly Alarm[] {
+export function judgeRepeats(mismatch: Mismatch, { isMessage }: Grader): readonly Violation[] {
   const sizeOf = (line: Line, path: string): number => {
     const text = line.fields.get(path) ?? '';
     return text.startsWith(STEP) || path === ONCE ? Number(text.replace(STEP, '')) : Number.NaN;
@@ -229,10 +229,14 @@ export function isRenumbered(mismatch: Mismatch): boolean {
 }
 
 /** A request whose data is whole may spare its client the failure of a mail. A job or a broker exists so that none gets lost. */
-export function withBestEffort(alarm: Alarm, { whole, grader }: Expected): Alarm {
+export function withBestEffort(violation: Violation, { whole, grader }: Expected): Violation {
   const isNotice = (line: Line): boolean =>
     grader.isMessage(line) && isNamedNotice(line.fact) && !traitsOf(line.fact.store!.protocol).isBroker;
-  if (alarm.rule !== 'incomplete' || alarm.mismatch.extra.length > 0 || !alarm.mismatch.missing.every(isNotice))
-    return alarm;
-  return storedIn(whole).every(isNotice) ? alarm : { ...alarm, rule: 'lost-message' };
+  if (
+    violation.rule !== 'incomplete' ||
+    violation.mismatch.extra.length > 0 ||
+    !violation.mismatch.missing.every(isNotice)
+  )
+    return violation;
+  return storedIn(whole).every(isNotice) ? violation : { ...violation, rule: 'lost-message' };
 }

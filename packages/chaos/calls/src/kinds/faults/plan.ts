@@ -1,4 +1,4 @@
-import { hasData, keyOf, type Point } from '../../instruments/trace/call.ts';
+import { type Call, hasData, keyOf } from '../../instruments/trace/call.ts';
 import { isTurn } from '../../instruments/trace/unscheduled.ts';
 
 /**
@@ -14,7 +14,7 @@ export const SERIES = 21;
 export const isKill = (fault: string): boolean => fault === 'killed' || fault === 'killed before';
 
 export interface PlannedFault {
-  readonly point: Point;
+  readonly point: Call;
   readonly fault: CallFault;
   readonly rank: number;
   readonly isEquivalent: boolean;
@@ -35,7 +35,7 @@ const ranksAtDurableCall: Readonly<Record<CallFault, number>> = {
  * Every fault at every call. A call that is not durable leaves nothing: the loss of its response equals a cut, and a death after it
  * equals one after the durable call before. An error may be swallowed anywhere, so each distinct call gets one.
  */
-export function faultsAt(calls: readonly Point[]): readonly PlannedFault[] {
+export function faultsAt(calls: readonly Call[]): readonly PlannedFault[] {
   const hasJobs = calls.some(({ isOfJob, isDurable }) => isOfJob && isDurable);
   return calls.flatMap((point, place) => {
     const { isPoll, isDurable, isOfJob, kind } = point;
@@ -72,11 +72,11 @@ export function faultsAt(calls: readonly Point[]): readonly PlannedFault[] {
 }
 
 /** An outage there leaves the most behind, and ends every retry of the client. */
-const lastWriteTo = ({ dependency }: Point, calls: readonly Point[]): Point | undefined =>
+const lastWriteTo = ({ dependency }: Call, calls: readonly Call[]): Call | undefined =>
   calls.findLast((call) => call.dependency === dependency && call.isDurable && !call.isOfJob);
 
 /** No hold stops a caller at an ack, so it dies at its next write. A trace may show those two in either order. */
-const mayFollowOneWay = (point: Point, calls: readonly Point[]): boolean =>
+const mayFollowOneWay = (point: Call, calls: readonly Call[]): boolean =>
   (point.isDurable || isTurn(point)) &&
   !point.isPoll &&
   !point.isOneWay &&

@@ -1,5 +1,5 @@
 import type { Step } from '../../cases/steps.ts';
-import { type Alarm, compared, minorAlarm } from '../../cases/violation.ts';
+import { compared, minorViolation, type Violation } from '../../cases/violation.ts';
 import { linesIn, type Mismatch, storedIn } from '../../instruments/effects/compare.ts';
 import type { Grader } from '../../instruments/effects/grader.ts';
 import type { Line } from '../../instruments/effects/masks.ts';
@@ -21,14 +21,19 @@ export async function deliverAgain(context: Context, execution: Execution, whole
     { lane: 0, kind: 'note', text: 'the sender delivers it again' },
     ...stepsOfRequest(context, reply, execution.words),
   ];
-  const alarms = await verifier.untilRight(async () => {
+  const violations = await verifier.untilRight(async () => {
     const found = sampler.linesOf(await execution.observe());
     return judgeRedelivery(reply, grader.grade(grader.matches(before, found) ? before : whole, found), whole, grader);
   });
-  return { alarms, steps };
+  return { violations, steps };
 }
 
-function judgeRedelivery(reply: Reply, mismatch: Mismatch, whole: readonly Line[], grader: Grader): readonly Alarm[] {
+function judgeRedelivery(
+  reply: Reply,
+  mismatch: Mismatch,
+  whole: readonly Line[],
+  grader: Grader,
+): readonly Violation[] {
   const { name: endpoint, redelivery } = reply.entry;
   // Many receivers keep each delivery in a table of events, beside the data that they change once.
   const isOfEvents = (line: Line): boolean =>
@@ -38,7 +43,7 @@ function judgeRedelivery(reply: Reply, mismatch: Mismatch, whole: readonly Line[
     return isError(reply) ? [{ rule: 'blocked-retry', status: reply.code, ...compared(mismatch) }] : [];
   const evidence = compared(mismatch, 'with one delivery');
   if (stored.length > 0 && stored.every(isOfEvents) && !storedIn(whole).every(isOfEvents))
-    return [minorAlarm('name', mismatch, evidence.comparedWith)];
+    return [minorViolation('name', mismatch, evidence.comparedWith)];
   return [
     redelivery === 'declared'
       ? { rule: 'redelivery', ...evidence }

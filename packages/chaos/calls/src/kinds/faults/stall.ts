@@ -4,7 +4,7 @@ import { isSent } from '../../instruments/effects/roles.ts';
 import type { Reply } from '../../instruments/harness/entry.ts';
 import { callsOf, entryIn } from '../../instruments/harness/sampler.ts';
 import { sendIntoTrap } from '../../instruments/harness/trapped.ts';
-import { brief, countOf, hasData, type Point } from '../../instruments/trace/call.ts';
+import { brief, type Call, countOf, hasData } from '../../instruments/trace/call.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
 import type { Context } from '../attempts/context.ts';
 
@@ -12,7 +12,7 @@ import type { Context } from '../attempts/context.ts';
 interface Bystander {
   readonly name: string;
   /** Without a fault. */
-  readonly calls: readonly Point[];
+  readonly calls: readonly Call[];
   /** It may rightly wait for its original, behind a lock or an idempotency key. */
   readonly isDuplicate?: boolean;
   send(): Promise<Pick<Reply, 'meaning'>>;
@@ -20,7 +20,7 @@ interface Bystander {
 
 export type Other = (context: Context) => Promise<Bystander | undefined>;
 
-const isWork = (call: Point): boolean => hasData(call) && !call.isPoll;
+const isWork = (call: Call): boolean => hasData(call) && !call.isPoll;
 
 /** The same entry on another item, or its duplicate where the origin has only one. */
 export const nextRequest: Other = async ({ plain, requester }) => {
@@ -46,7 +46,7 @@ export const someRead: Other = async ({ plain, subject, requester, recorder }) =
  */
 export async function holdBeside(
   context: Context,
-  point: Point,
+  point: Call,
   prepare: Other,
   leastMs = 0,
 ): Promise<(Attempt & { readonly wasAnswered: boolean }) | null> {
@@ -69,7 +69,7 @@ export async function holdBeside(
   await recorder.rest(quietMs + (lacking.length > 0 ? WAITS.call.ms + 2 * tookMs : 0));
 
   const late = recorder.trace.filter(({ startNs }) => startNs > releasedNs);
-  const dueOfHeld = (call: Point): number => Math.max(0, countOf(call, callsOf(plain)) - countOf(call, before));
+  const dueOfHeld = (call: Call): number => Math.max(0, countOf(call, callsOf(plain)) - countOf(call, before));
   const stalled = lacking.find((call) => countOf(call, late) > dueOfHeld(call));
   const steps: readonly Step[] = [
     requestStep(0, reply, execution.words),
@@ -82,7 +82,7 @@ export async function holdBeside(
   ];
   return {
     event: `${point.dependency} did not answer "${brief(point)}"`,
-    alarms: stalled ? [{ rule: 'stalled-work', subject: point.dependency, stalled }] : [],
+    violations: stalled ? [{ rule: 'stalled-work', subject: point.dependency, stalled }] : [],
     lanes: [`A: ${reply.entry.name}`, `B: ${other.name}`],
     steps,
     wasAnswered,
@@ -97,7 +97,7 @@ async function runBeside(context: Context, other: Bystander, holdMs: number) {
   const second = other.send().then((reply) => (meaning = reply.meaning));
   second.catch(() => undefined);
   const isAnswered = (): boolean => meaning !== undefined && meaning !== 'timeout';
-  const made = (call: Point): number => countOf(call, recorder.trace.slice(length));
+  const made = (call: Call): number => countOf(call, recorder.trace.slice(length));
   const lacking = () => other.calls.filter((call) => made(call) < call.occurrence);
   const isOver = async (): Promise<boolean> => {
     const isDone =

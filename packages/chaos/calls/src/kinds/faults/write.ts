@@ -1,7 +1,7 @@
 import type { CaseStep } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
 import type { Attempt } from '../../cases/case.ts';
-import { type Alarm, compared, minorAlarm, minorIn } from '../../cases/violation.ts';
+import { compared, minorIn, minorViolation, type Violation } from '../../cases/violation.ts';
 import { onlyWarns } from '../../findings/policy.ts';
 import { movesNumber } from '../../instruments/effects/attempts.ts';
 import { linesIn, storedIn } from '../../instruments/effects/compare.ts';
@@ -10,7 +10,7 @@ import { isLease, isQueued, isSent, isWrittenBy } from '../../instruments/effect
 import { blamesCaller, isError } from '../../instruments/effects/status.ts';
 import type { Reply } from '../../instruments/harness/entry.ts';
 import type { Execution } from '../../instruments/harness/execution.ts';
-import type { Point } from '../../instruments/trace/call.ts';
+import type { Call } from '../../instruments/trace/call.ts';
 import { isTurn } from '../../instruments/trace/unscheduled.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
 import type { Context } from '../attempts/context.ts';
@@ -29,7 +29,7 @@ import { deliverAgain } from './redelivery.ts';
  */
 export async function faultWrite(
   context: FaultContext,
-  point: Point,
+  point: Call,
   fault: CallFault,
   isBrief = context.verifier.hasWaitedInVain,
 ): Promise<Attempt | null> {
@@ -39,24 +39,24 @@ export async function faultWrite(
   if (reply === null) return null;
   const { event, mark } = describeFault(context, point, fault, model.expected().calls);
   const steps = [...stepsOfRequest(context, reply, execution.words, mark)];
-  const attempt = (alarms: readonly Alarm[]): Attempt => ({ event, alarms, steps, lanes: LANES });
+  const attempt = (violations: readonly Violation[]): Attempt => ({ event, violations, steps, lanes: LANES });
   if (reply.meaning === 'timeout') return attempt([{ rule: 'hang', subject: point.dependency, sender: 'request' }]);
-  const alarms = await (reply.outcome === 'accepted'
+  const violations = await (reply.outcome === 'accepted'
     ? afterSuccess(context, execution, point)
     : afterFailure(reply.isDropped ? withoutRetries(context) : context, execution, reply, steps, isBrief));
-  if (alarms === undefined) return faultWrite(context, point, fault, false);
+  if (violations === undefined) return faultWrite(context, point, fault, false);
   if (
     reply.outcome === 'accepted' &&
     reply.entry.redelivery &&
     model.expected().isIdempotent &&
-    alarms.every(isMinor)
+    violations.every(isMinor)
   ) {
     const again = await deliverAgain(context, execution, model.expected().whole);
-    if (again.alarms.length > 0) return { ...attempt(again.alarms), steps: [...steps, ...again.steps] };
+    if (again.violations.length > 0) return { ...attempt(again.violations), steps: [...steps, ...again.steps] };
   }
-  const mayLoseExpiry = traitsOf(point.protocol).usuallyCaches && alarms.every(({ rule }) => onlyWarns(rule));
+  const mayLoseExpiry = traitsOf(point.protocol).usuallyCaches && violations.every(({ rule }) => onlyWarns(rule));
   const endless = mayLoseExpiry ? await endlessKeys(context, execution) : [];
-  return attempt(endless.length > 0 ? endless : alarms);
+  return attempt(endless.length > 0 ? endless : violations);
 }
 
 /** A queue that delivers a task again after a crash may still give it up after an exception. */
@@ -69,7 +69,7 @@ const withoutRetries = (context: FaultContext): FaultContext => ({
 export async function sendWithFault(
   context: Context,
   execution: Execution,
-  point: Point,
+  point: Call,
   fault: CallFault,
 ): Promise<Reply | null> {
   const untilConsumed = watchConsumers(context);
@@ -95,8 +95,8 @@ async function look({ sampler }: FaultContext, execution: Execution) {
 export async function afterSuccess(
   context: FaultContext,
   execution: Execution,
-  point: Point,
-): Promise<readonly Alarm[]> {
+  point: Call,
+): Promise<readonly Violation[]> {
   const { plain, model, verifier } = context;
   const jobs = model.expected().calls.filter(({ isOfJob, protocol }) => isOfJob && !traitsOf(protocol).usuallyCaches);
   const mayBeJob = (fact: Fact): boolean =>
@@ -105,17 +105,19 @@ export async function afterSuccess(
   const isUnfinished = (fact: Fact): boolean =>
     mayBeJob(fact) && !usual.some(({ subject }) => subject === fact.subject);
   const isOptional = context.application.requests.promises?.without?.[point.dependency]?.includes('write') === true;
-  const waiting: Alarm = { rule: 'late-job', ...compared({ missing: [], extra: [] }) };
-  const alarms = await verifier.untilRight(async () => {
+  const waiting: Violation = { rule: 'late-job', ...compared({ missing: [], extra: [] }) };
+  const violations = await verifier.untilRight(async () => {
     const { facts, found } = await look(context, execution);
-    const wrong: Alarm[] = [];
-    for (const alarm of judgeAcknowledged(found, model.expected()))
-      if (!(isOptional && alarm.rule === 'incomplete'))
-        wrong.push(...(await judgeJobEnd(context, model, execution, alarm, found)));
+    const wrong: Violation[] = [];
+    for (const violation of judgeAcknowledged(found, model.expected()))
+      if (!(isOptional && violation.rule === 'incomplete'))
+        wrong.push(...(await judgeJobEnd(context, model, execution, violation, found)));
     // A job that its queue still holds may run a second time.
     return wrong.every(isMinor) && point.isOfJob && facts.some(isUnfinished) ? [waiting] : wrong;
   });
-  return alarms.filter((alarm) => alarm !== waiting).map((alarm) => withBestEffort(alarm, model.expected()));
+  return violations
+    .filter((violation) => violation !== waiting)
+    .map((violation) => withBestEffort(violation, model.expected()));
 }
 
 /** Undefined: the wait was too brief for a verdict, and the retry has spoilt the item. @param steps gets those of the retry */
@@ -125,13 +127,13 @@ async function afterFailure(
   reply: Reply,
   steps: CaseStep[],
   isBrief: boolean,
-): Promise<readonly Alarm[] | undefined> {
+): Promise<readonly Violation[] | undefined> {
   const { model, verifier } = context;
   const expected = model.expected();
   const { none, whole, grader } = expected;
   const trace = [...context.recorder.trace];
   let isUntouched = false;
-  async function judge(): Promise<readonly Alarm[]> {
+  async function judge(): Promise<readonly Violation[]> {
     const { found } = await look(context, execution);
     isUntouched = grader.matches(none, found);
     const isWhole = grader.matches(whole, found);
@@ -143,48 +145,53 @@ async function afterFailure(
   // The job has run by the time of a retry, which may then be too late.
   if (context.requester.gateBefore(reply.entry)) return (await verifier.untilRight(judge)).map(withPaymentFailing);
   // A client that retries has no need of a clean state in between.
-  const alarms = model.isRetried && reply.outcome !== 'refused' ? [] : await verifier.untilRight(judge, isBrief);
-  const [first] = alarms;
+  const violations = model.isRetried && reply.outcome !== 'refused' ? [] : await verifier.untilRight(judge, isBrief);
+  const [first] = violations;
   // Nobody sends the arguments of a dropped task again. One without any finds its work in its next run.
   const mayBeRetried = !(reply.isDropped && reply.entry.bringsWork);
   if (first?.rule === 'half-done' && mayBeRetried && (await isHealedByRetry(context, execution, first)))
     return [
-      { ...minorAlarm('retry', { missing: [], extra: storedIn(first.left) }, WITHOUT_REQUEST), effect: first.effect },
+      {
+        ...minorViolation('retry', { missing: [], extra: storedIn(first.left) }, WITHOUT_REQUEST),
+        effect: first.effect,
+      },
     ];
-  if (!alarms.every((alarm) => verifier.hasWaitedFor(alarm))) return undefined;
+  if (!violations.every((violation) => verifier.hasWaitedFor(violation))) return undefined;
   const [last] = execution.replies;
   if (first?.rule === 'half-done' && last !== reply && expected.isIdempotent)
     return [{ ...first, retry: last!.outcome === 'accepted' ? 'stuck-retry' : 'blocked-retry' }];
-  if (alarms.some(({ rule }) => !onlyWarns(rule))) return alarms;
+  if (violations.some(({ rule }) => !onlyWarns(rule))) return violations;
 
   if (model.isRetried)
     isUntouched ||= grader.matches(storedIn(none), context.sampler.linesOf(await execution.observeStores()));
   const isSafe = model.isRetried || expected.isIdempotent || isUntouched;
   const ofRetry = isSafe ? await retry(context, execution, isUntouched, steps) : [];
   if (ofRetry.some(({ rule }) => !onlyWarns(rule)))
-    return ofRetry.map((alarm) => (alarm.rule === 'stuck-retry' && first ? { ...alarm, leftover: first } : alarm));
+    return ofRetry.map((violation) =>
+      violation.rule === 'stuck-retry' && first ? { ...violation, leftover: first } : violation,
+    );
   const isFinished = mayBeRetried && isSafe && ofRetry.every(isMinor);
   if (!isFinished && first !== undefined && withPaymentFailing(first) !== first) return [withPaymentFailing(first)];
-  const warnings = [...alarms, ...ofRetry];
+  const warnings = [...violations, ...ofRetry];
   if (blamesCaller(reply))
     warnings.push({ rule: 'misleading-response', subject: String(reply.code), sender: 'request', status: reply.code });
   return [
     ...warnings.filter((one) => !isMinor(one)).slice(0, 1),
-    ...(alarms.length > 0 ? alarms : ofRetry).filter(isMinor),
+    ...(violations.length > 0 ? violations : ofRetry).filter(isMinor),
   ];
 }
 
 /** A gap between two systems is a note. But money without its record is wrong data, unless a retry joins the two. */
-const withPaymentFailing = (alarm: Alarm): Alarm =>
-  alarm.rule === 'half-done-across-systems' && alarm.payment ? { ...alarm, rule: 'half-done' } : alarm;
+const withPaymentFailing = (violation: Violation): Violation =>
+  violation.rule === 'half-done-across-systems' && violation.payment ? { ...violation, rule: 'half-done' } : violation;
 
-const isMinor = ({ rule }: Alarm): boolean => rule === 'minor-difference';
+const isMinor = ({ rule }: Violation): boolean => rule === 'minor-difference';
 
 /** Such a leftover is a preparation, like an empty cart. One that breaks a read or has moved a number is not, since the client may never retry. */
 async function isHealedByRetry(
   context: FaultContext,
   execution: Execution,
-  { left, mismatch }: Alarm<'half-done'>,
+  { left, mismatch }: Violation<'half-done'>,
 ): Promise<boolean> {
   const { whole, grader } = context.model.expected();
   if (storedIn(left).length === 0 || left.some(({ fact }) => isError(fact.status))) return false;
@@ -200,11 +207,11 @@ async function retry(
   execution: Execution,
   wasUntouched: boolean,
   steps: CaseStep[],
-): Promise<readonly Alarm[]> {
+): Promise<readonly Violation[]> {
   const { plain, model, verifier } = context;
   const expected = model.expected();
   let ofRetry: readonly CaseStep[] = [];
-  const alarms = await verifier.untilRight(async () => {
+  const violations = await verifier.untilRight(async () => {
     if (execution.replies[0]!.outcome !== 'accepted') ofRetry = await sendAndRest(context, execution);
     const reply = execution.replies[0]!;
     if (reply.meaning === 'timeout') return [{ rule: 'hang', subject: 'a retry', sender: 'retry' }];
@@ -216,19 +223,19 @@ async function retry(
       .sort((one, other) => one.minor.length - other.minor.length);
     const isDone = done !== undefined;
     if (isDone && (reply.outcome === 'accepted' || reply.code === model.repeatCode))
-      return minorIn(done).map((alarm) => ({ ...alarm, when: 'retried' }));
+      return minorIn(done).map((violation) => ({ ...violation, when: 'retried' }));
     if (reply.outcome === 'accepted') {
       // A rewind also sets back a counter of ids that is no sequence, so no reference has shown its gaps.
       const mayDerive = plain.scenario.origin.isRewound === true && !model.isRetried;
       const hasGap = wasUntouched && isGap(mismatch, expected.whole, found, mayDerive);
-      if (hasGap && !mismatch.extra.some((line) => grader.isInsistedOn(line))) return [minorAlarm('gap', mismatch)];
+      if (hasGap && !mismatch.extra.some((line) => grader.isInsistedOn(line))) return [minorViolation('gap', mismatch)];
       // A request that seemed to have left nothing may have been waiting in a queue.
       if (!model.isRetried && !expected.isIdempotent && judgeRepeats(mismatch, grader).length > 0) return [];
       const undoneBy = facts.find((fact) => fact.undoneBy !== undefined)?.undoneBy;
-      return judgeAcknowledged(found, expected).map((alarm) =>
-        alarm.rule === 'incomplete' || alarm.rule === 'lost-job'
-          ? { ...alarm, rule: 'stuck-retry', effect: undefined, undoneBy }
-          : { ...alarm, when: 'retried' },
+      return judgeAcknowledged(found, expected).map((violation) =>
+        violation.rule === 'incomplete' || violation.rule === 'lost-job'
+          ? { ...violation, rule: 'stuck-retry', effect: undefined, undoneBy }
+          : { ...violation, when: 'retried' },
       );
     }
     const evidence = { status: reply.code, ...compared(mismatch) };
@@ -245,21 +252,21 @@ async function retry(
         : { rule: 'stuck-retry', ...evidence },
     ];
   });
-  if (alarms.length > 0) steps.push({ lane: 0, kind: 'note', text: 'the client retries' }, ...ofRetry);
-  return alarms;
+  if (violations.length > 0) steps.push({ lane: 0, kind: 'note', text: 'the client retries' }, ...ofRetry);
+  return violations;
 }
 
 /** The call of a retry that another service refuses, since it has carried out that of the first attempt: charged, and never paid. */
-const refusedAgain = ({ recorder }: FaultContext, facts: readonly Fact[]): Point | undefined =>
+const refusedAgain = ({ recorder }: FaultContext, facts: readonly Fact[]): Call | undefined =>
   recorder.trace.find(
     (call) => call.outcome === 'error' && facts.some((fact) => isSent(fact) && isWrittenBy(fact, call)),
   );
 
 /** A lock or a rate limit that has lost its expiry, and does not get it back from the next request. */
-async function endlessKeys(context: FaultContext, execution: Execution): Promise<readonly Alarm[]> {
+async function endlessKeys(context: FaultContext, execution: Execution): Promise<readonly Violation[]> {
   const { plain, verifier } = context;
   const usual = plain.samples.flatMap(({ facts }) => facts.map(({ subject }) => subject));
-  const find = async (): Promise<readonly Alarm[]> =>
+  const find = async (): Promise<readonly Violation[]> =>
     (await context.stores.changes())
       .filter(
         ({ table, before }) => before === undefined && context.stores.usuallyExpires(table) && !usual.includes(table),

@@ -1,7 +1,7 @@
 import type { Grader, Grounds } from '../../instruments/effects/grader.ts';
 import type { Line } from '../../instruments/effects/masks.ts';
 import type { Entry, Reply } from '../../instruments/harness/entry.ts';
-import type { Point } from '../../instruments/trace/call.ts';
+import type { Call } from '../../instruments/trace/call.ts';
 
 export type End = Pick<Reply, 'outcome' | 'meaning' | 'code' | 'raised' | 'hasToken'> & Partial<Pick<Reply, 'body'>>;
 
@@ -11,7 +11,7 @@ export interface Ending {
   readonly replies: readonly (End | undefined)[];
   /** The bodies of the acknowledged writes. */
   readonly responses: readonly Line[];
-  readonly calls?: readonly Point[];
+  readonly calls?: readonly Call[];
 }
 
 /** A run without a race, with a name such as `A, then B`. */

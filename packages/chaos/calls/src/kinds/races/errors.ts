@@ -6,10 +6,10 @@
  */
 
 import { isRefusedByStore, refusedCallOf, type Step } from '../../cases/steps.ts';
-import type { Alarm } from '../../cases/violation.ts';
+import type { Violation } from '../../cases/violation.ts';
 import { isError } from '../../instruments/effects/status.ts';
 import { LETTERS } from '../../instruments/harness/execution.ts';
-import type { Point } from '../../instruments/trace/call.ts';
+import type { Call } from '../../instruments/trace/call.ts';
 import type { End, Ending, Expected } from './endings.ts';
 
 // GraphQL and JSON-RPC answer a crash with 200, as they do a refusal. The crash either quotes the database, or hides its cause.
@@ -30,9 +30,9 @@ const hasCrashed = (reply: End | undefined): boolean =>
   reply !== undefined && (isError(reply) || crashMessageIn(reply) !== undefined);
 
 /** Whether a run without a race has the same error. With a test's fixed UUID, either request may be the one that a unique index refuses. */
-function isUsualError(reply: End, lane: number, refused: Point | undefined, { replies, calls = [] }: Ending): boolean {
+function isUsualError(reply: End, lane: number, refused: Call | undefined, { replies, calls = [] }: Ending): boolean {
   const usual = replies[lane];
-  const isAlike = (call: Point): boolean =>
+  const isAlike = (call: Call): boolean =>
     isRefusedByStore(call) && call.error === refused?.error && call.touches[0] === refused?.touches[0];
   if (refused !== undefined && replies.some(hasCrashed) && calls.some(isAlike)) return true;
   return hasCrashed(usual) && usual!.code === reply.code && (refused === undefined || usual!.raised === reply.raised);
@@ -42,8 +42,8 @@ export function judgeStatuses(
   { replies }: Pick<Ending, 'replies'>,
   { requests, endings, contested: subject }: Expected,
   steps: readonly Step[] = [],
-): readonly Alarm[] {
-  return replies.flatMap((reply, lane): Alarm[] => {
+): readonly Violation[] {
+  return replies.flatMap((reply, lane): Violation[] => {
     const sender = LETTERS[lane]!;
     if (reply === undefined) return [];
     if (reply.meaning === 'timeout') return [{ rule: 'hang', subject, sender }];

@@ -1,12 +1,12 @@
 import type { Pair } from '../../cases/subject.ts';
-import { countOf, findsNoMore, hasData, isOneOf, type Point } from '../../instruments/trace/call.ts';
+import { type Call, countOf, findsNoMore, hasData, isOneOf } from '../../instruments/trace/call.ts';
 import { callsBetweenLocks } from '../../instruments/trace/locks.ts';
 import { meets } from '../../instruments/trace/timers.ts';
 
 export interface Hold {
   /** The lane that is held after `point`. */
   readonly held: 0 | 1;
-  readonly point: Point;
+  readonly point: Call;
   /** `hold-commit`: the statement has run, and its implicit commit waits. */
   readonly action: 'hold' | 'hold-commit';
   /** The first entry has ended, and its job waits. That job then runs in place of an entry. */
@@ -17,13 +17,13 @@ export interface PairOutline extends Pick<Pair, 'names' | 'held' | 'isVaried' | 
   /** The name of its first entry, which need not be the one under test. The names of cases leave it out. */
   readonly first: string;
   /** The calls of each entry when it runs first. */
-  readonly calls: readonly (readonly Point[])[];
+  readonly calls: readonly (readonly Call[])[];
   /** The calls of each entry when it runs second. */
-  readonly callsAsSecond?: readonly (readonly Point[])[];
+  readonly callsAsSecond?: readonly (readonly Call[])[];
   /** The second entry needs the reply of the first. */
   readonly follows?: boolean | undefined;
   /** The calls of the second entry while the job of the first waits, and the call with which a timer finds that job. */
-  readonly beforeJob?: { readonly second: readonly Point[]; readonly poll: Point | undefined } | undefined;
+  readonly beforeJob?: { readonly second: readonly Call[]; readonly poll: Call | undefined } | undefined;
 }
 
 /**
@@ -32,7 +32,7 @@ export interface PairOutline extends Pick<Pair, 'names' | 'held' | 'isVaried' | 
  * stand for each table: after its last read before the first write, and after that write.
  * @param written the tables and keys that the other request writes
  */
-export function rankOfHold(point: Point, calls: readonly Point[], written: ReadonlySet<string>): number | null {
+export function rankOfHold(point: Call, calls: readonly Call[], written: ReadonlySet<string>): number | null {
   if (!hasData(point) || findsNoMore(point)) return null;
   const own = calls.filter(({ connection }) => connection === point.connection);
   const place = own.indexOf(point);
@@ -54,7 +54,7 @@ export function rankOfHold(point: Point, calls: readonly Point[], written: Reado
 }
 
 /** A single statement is also held before its implicit commit, where the other request writes a table that it touches. */
-export function holdsAt(point: Point, calls: readonly Point[], written: ReadonlySet<string>) {
+export function holdsAt(point: Call, calls: readonly Call[], written: ReadonlySet<string>) {
   const after = { action: 'hold', rank: rankOfHold(point, calls, written) } as const;
   const isContested =
     point.canHoldCommit && point.isDurable && !point.isPoll && point.touches.some((table) => written.has(table));
@@ -65,8 +65,8 @@ export function holdsAt(point: Point, calls: readonly Point[], written: Readonly
 }
 
 /** The rank of a hold where only few can run. First the last read before each write, when all checks have passed; then the commits that others follow. */
-function briefRankOf({ point, action }: Hold, rank: number | null, all: readonly Point[]): number | null {
-  const changes = ({ kind, isEmpty }: Point): boolean => kind === 'write' && !isEmpty;
+function briefRankOf({ point, action }: Hold, rank: number | null, all: readonly Call[]): number | null {
+  const changes = ({ kind, isEmpty }: Call): boolean => kind === 'write' && !isEmpty;
   const calls = all.filter(hasData);
   const place = calls.indexOf(point);
   const [earlier, later] = [calls.slice(0, place + 1), calls.slice(place + 1)];
@@ -83,13 +83,13 @@ function briefRankOf({ point, action }: Hold, rank: number | null, all: readonly
 }
 
 /** An entry without writes is held between two reads of what the other writes. A later read has more checks behind it. */
-function rankOfRead(point: Point, calls: readonly Point[], written: ReadonlySet<string>): number | null {
+function rankOfRead(point: Call, calls: readonly Call[], written: ReadonlySet<string>): number | null {
   const reads = calls.filter(({ touches }) => touches.some((table) => written.has(table)));
   return reads.slice(0, -1).includes(point) ? 1 - reads.indexOf(point) / reads.length : null;
 }
 
 /** The updates that find no row, and so decide on an insert. They lock nothing, and are checks as a read is. */
-const misses = (calls: readonly Point[], written: ReadonlySet<string>): readonly Point[] =>
+const misses = (calls: readonly Call[], written: ReadonlySet<string>): readonly Call[] =>
   calls.filter(({ kind, isEmpty, shape, touches: [table = ''] }, place) => {
     const next = calls.slice(place + 1).find(({ touches }) => touches.includes(table));
     const isMiss = kind === 'write' && isEmpty && shape.startsWith('update ') && written.has(table);
@@ -104,7 +104,7 @@ type Ranked = Hold & {
   readonly isDecisive?: boolean;
 };
 
-export const writtenBy = (calls: readonly Point[]): ReadonlySet<string> =>
+export const writtenBy = (calls: readonly Call[]): ReadonlySet<string> =>
   new Set(calls.flatMap(({ writes }) => writes));
 
 /** Every hold of a pair. */
@@ -117,7 +117,7 @@ export function holdsIn(pair: PairOutline): readonly Ranked[] {
       isAtLimit &&
       callsAsSecond?.[1]?.findLast(({ kind, touches }) => kind === 'read' && touches.some((one) => written.has(one)));
     const decisive = [...callsBetweenLocks(own, calls[1 - held]!), ...(check ? [check] : []), ...misses(own, written)];
-    const isFirstLock = (point: Point) =>
+    const isFirstLock = (point: Call) =>
       isVaried && hasData(point) && point.occurrence === 1 && countOf(point, own) > 1;
     return own
       .filter(({ isOfJob }) => isOfJob || !follows)
@@ -135,7 +135,7 @@ export function holdsIn(pair: PairOutline): readonly Ranked[] {
   if (beforeJob === undefined) return plain;
   const { second, poll } = beforeJob;
   const job = calls[0]!.filter(({ isOfJob, isBlocking }) => isOfJob && !isBlocking);
-  const holdOf = (held: 0 | 1, point: Point, rank: number | null) =>
+  const holdOf = (held: 0 | 1, point: Call, rank: number | null) =>
     ({ held, point, rank, briefRank: rank, action: 'hold', isBeforeJob: held === 1, isOfJobsLast: true }) as const;
   return [
     ...plain,

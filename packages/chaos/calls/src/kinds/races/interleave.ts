@@ -4,7 +4,7 @@ import { isWrittenBy } from '../../instruments/effects/roles.ts';
 import type { Execution } from '../../instruments/harness/execution.ts';
 import type { Sampling } from '../../instruments/harness/sampler.ts';
 import { sendIntoTrap } from '../../instruments/harness/trapped.ts';
-import { countOf, keyOf, type Point } from '../../instruments/trace/call.ts';
+import { type Call, countOf, keyOf } from '../../instruments/trace/call.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
 import { type Hold, writtenBy } from './holds.ts';
 import type { MidJob } from './mid-job.ts';
@@ -64,7 +64,7 @@ export async function interleave(
   // A statement whose commit was held has ended only now, and is drawn where it ran.
   const early = action === 'hold-commit' ? [recorder.trapped!] : [];
   const trace = recorder.trace.filter((call) => !early.includes(call));
-  const lanes = new Map<Point, 0 | 1>(trace.slice(0, releasedAt).map((call, at) => [call, at < heldAt ? held : other]));
+  const lanes = new Map<Call, 0 | 1>(trace.slice(0, releasedAt).map((call, at) => [call, at < heldAt ? held : other]));
   for (const call of trace.slice(releasedAt)) {
     const previous = [...lanes.keys()].findLast(({ connection }) => connection === call.connection);
     const usual = calls[held]!.filter((one) => keyOf(one) === keyOf(call)).length;
@@ -75,7 +75,7 @@ export async function interleave(
     lanes.set(call, previous?.isInTransaction ? lanes.get(previous)! : isOfOther ? other : held);
   }
   const written = writtenBy(calls.flat());
-  const matters = (call: Point): boolean =>
+  const matters = (call: Call): boolean =>
     call === recorder.trapped || call.touches.some((table) => written.has(table));
   const stepsOf = (from: number, to?: number) => callSteps(trace.slice(from, to), (call) => lanes.get(call)!, matters);
   const { words } = execution;

@@ -2,7 +2,7 @@ import type { Pair } from '../../cases/subject.ts';
 import { firstWorkOf, type Gate, gatesOf } from '../../instruments/harness/deferral.ts';
 import type { Profile } from '../../instruments/harness/profile.ts';
 import type { Reference, Sample, Sampling } from '../../instruments/harness/sampler.ts';
-import { keyOf, type Point } from '../../instruments/trace/call.ts';
+import { type Call, keyOf } from '../../instruments/trace/call.ts';
 
 /** Runs in which both requests have ended before the job of the first begins. */
 export interface JobsLast extends Reference {
@@ -24,7 +24,7 @@ export async function learnJobsLast(
   const entry = pair.entries[order[0]!]!;
   const profile = await requester.profileOf(entry);
   if (profile.jobs.length === 0 && profile.poll === undefined) return undefined;
-  const isOfWorker = ({ from }: Point): boolean => processes.workers.some(({ name }) => name === from);
+  const isOfWorker = ({ from }: Call): boolean => processes.workers.some(({ name }) => name === from);
   const gates = [
     proven.get(profile) ?? [],
     profile.callsOfJobs.some(isOfWorker) ? ('workers' as const) : [],
@@ -75,7 +75,7 @@ async function sampleOf(
   await execution.send(second);
   await recorder.rest(0);
   isIntact &&= deferral.isIntact;
-  const traces: (readonly Point[])[] = [];
+  const traces: (readonly Call[])[] = [];
   traces[second] = recorder.trace.filter(({ isOfJob }) => !isOfJob);
   await deferral.resume();
   await recorder.until(

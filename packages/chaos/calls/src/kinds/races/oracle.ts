@@ -1,5 +1,5 @@
 import { groupsOf } from '@qflow/core';
-import { type Alarm, compared, minorIn, type SecondSuccess, withEffect } from '../../cases/violation.ts';
+import { compared, minorIn, type SecondSuccess, type Violation, withEffect } from '../../cases/violation.ts';
 import {
   areEqual,
   compare,
@@ -31,7 +31,7 @@ const isAccepted = ({ replies }: Ending, index: number): boolean => replies[inde
 const isSerial = ({ order }: Order): boolean => order.length === 2;
 
 /** The state has to be that of a run which has acknowledged every request that the race has. */
-export function judgeState(race: Ending, expected: Expected, midJob?: MidJob): readonly Alarm[] {
+export function judgeState(race: Ending, expected: Expected, midJob?: MidJob): readonly Violation[] {
   const { endings, contested: subject, isOfUnpausedJob } = expected;
   const possible = endings.filter((ending) => [0, 1].every((index) => permits(ending, race, index, expected)));
   const candidates = possible.length > 0 ? possible : endings.filter(isSerial);
@@ -72,7 +72,7 @@ export function judgeState(race: Ending, expected: Expected, midJob?: MidJob): r
     const data = linesIn(mismatch).length === 0 ? judgeSecondSuccess(race, expected, grader) : WRONG_DATA;
     const ofOtherData =
       isNoise && judgeSecondSuccess(withoutNoise(race), { ...expected, endings: endings.map(withoutNoise) }, grader);
-    const alarm = {
+    const violation = {
       rule: 'both-accepted',
       loser: LETTERS[loser],
       isOtherAccepted: isAccepted(race, 1 - loser),
@@ -81,12 +81,12 @@ export function judgeState(race: Ending, expected: Expected, midJob?: MidJob): r
       ...evidence,
       ...(ofOtherData && { besideNoise: ofOtherData }),
     } as const;
-    return [data.isHarmless ? { ...alarm, rule: 'deleted-twice' } : alarm];
+    return [data.isHarmless ? { ...violation, rule: 'deleted-twice' } : violation];
   }
 
   const differing = linesIn(mismatch);
   if (differing.length === 0) {
-    const alarms = [...judgeBodies(race, expected, grader), ...withEffect(effect, minorIn(mismatch, ending.name))];
+    const violations = [...judgeBodies(race, expected, grader), ...withEffect(effect, minorIn(mismatch, ending.name))];
     const times = grader.grade(
       [],
       sameTimesIn(
@@ -94,10 +94,10 @@ export function judgeState(race: Ending, expected: Expected, midJob?: MidJob): r
         candidates.filter(({ lines }) => grader.matches(lines, race.lines)),
       ),
     );
-    if (times.extra.length === 0) return alarms;
+    if (times.extra.length === 0) return violations;
     return [
       { rule: 'no-serial-order', ...compared(times, ending.name), subject, effect: { ...effect, differences: times } },
-      ...alarms,
+      ...violations,
     ];
   }
   const stored = storedIn(differing);
@@ -111,12 +111,12 @@ export function judgeState(race: Ending, expected: Expected, midJob?: MidJob): r
     ) &&
     !storedIn(race.lines).every(grader.isCopy);
   if (isStale) return [{ rule: 'stale-read', after: 'race', ...evidence }];
-  const alarm: Alarm = { rule: 'no-serial-order', isMerge: isMerge(mismatch, endings), ...evidence };
+  const violation: Violation = { rule: 'no-serial-order', isMerge: isMerge(mismatch, endings), ...evidence };
   // Noise fails no race, so the responses decide.
   const ofBodies = isNoise
     ? judgeBodies(withoutNoise(race), { ...expected, endings: endings.map(withoutNoise) }, grader)
     : [];
-  return [...ofBodies, alarm];
+  return [...ofBodies, violation];
 }
 
 const withoutNoise = <End extends Ending>(ending: End): End => ({
@@ -182,7 +182,7 @@ const distanceOf = (mismatch: Mismatch & Partial<Graded>): number =>
  * With sound state, a body mostly differs because it was read after the commit and shows the other request. That is a note.
  * But a second request that changes nothing and gets another body has been refused, and two requests cannot both be the first.
  */
-function judgeBodies(race: Ending, expected: Expected, grader: Grader): readonly Alarm[] {
+function judgeBodies(race: Ending, expected: Expected, grader: Grader): readonly Violation[] {
   const { requests, endings, contested: subject } = expected;
   const serial = endings.filter((one) => isSerial(one) && isAccepted(one, 0) && isAccepted(one, 1));
   if (serial.length === 0 || !requests.every((kind, index) => kind === 'write' && isAccepted(race, index))) return [];

@@ -3,7 +3,7 @@ import { isWrittenBy } from '../../instruments/effects/roles.ts';
 import type { Gate } from '../../instruments/harness/deferral.ts';
 import { LETTERS } from '../../instruments/harness/execution.ts';
 import { callsOf, type Reference, type Sampling } from '../../instruments/harness/sampler.ts';
-import type { Point } from '../../instruments/trace/call.ts';
+import type { Call } from '../../instruments/trace/call.ts';
 import type { Expected } from './endings.ts';
 import { type PairOutline, writtenBy } from './holds.ts';
 import { type JobsLast, learnJobsLast } from './jobs-last.ts';
@@ -12,7 +12,7 @@ import { type JobsLast, learnJobsLast } from './jobs-last.ts';
 export interface Orders extends Omit<Pair, 'first'>, PairOutline {
   readonly serial: readonly Reference[];
   /** The calls of each entry when it runs second. */
-  readonly callsAsSecond: readonly (readonly Point[])[];
+  readonly callsAsSecond: readonly (readonly Call[])[];
   /** Puts the job of the first entry off. */
   readonly gate: Gate | undefined;
   /** Most races end in a serial order, so the runs of one request alone wait until one does not. */
@@ -46,7 +46,7 @@ export async function learnOrders(context: Sampling, pair: Pair): Promise<Orders
   if (isSymmetric) serial.push(await sampler.mirror(serial[0]!));
   else if (!follows) serial.push(await sampler.reference(pair, [1, 0], pair.held.includes(1) ? runs : 1));
   const deferred: JobsLast[] = [];
-  const undeferred: Point[] = [];
+  const undeferred: Call[] = [];
   for (const reference of serial) {
     const { order } = reference;
     const jobs = callsOf(reference, order[0]).filter(({ isOfJob }) => isOfJob);

@@ -1,6 +1,6 @@
 import { type Attempt, type Case, NOTHING } from '../../cases/case.ts';
 import type { Step } from '../../cases/steps.ts';
-import { type Alarm, minorAlarm } from '../../cases/violation.ts';
+import { minorViolation, type Violation } from '../../cases/violation.ts';
 import { isFailure, onlyWarns } from '../../findings/policy.ts';
 import type { Line } from '../../instruments/effects/masks.ts';
 import { type Execution, LETTERS } from '../../instruments/harness/execution.ts';
@@ -49,7 +49,7 @@ async function raced(context: Context, execution: Execution, orders: Orders, hol
     );
   const expected = orders.expected();
   const calls = steps.flatMap(({ call }: Step) => call ?? []);
-  async function look(): Promise<readonly Alarm[]> {
+  async function look(): Promise<readonly Violation[]> {
     const lines = sampler.linesOf(await execution.observe());
     const replies = execution.replies.map((reply, lane) =>
       reply && hasYielded(orders.entries, lane, steps, expected) ? { ...reply, outcome: 'refused' as const } : reply,
@@ -63,9 +63,9 @@ async function raced(context: Context, execution: Execution, orders: Orders, hol
 async function passesOn(context: Context, execution: Execution, orders: Orders, hold: Hold): Promise<boolean> {
   const found = await context.verifier.checked(async () => {
     const end = await raced(context, execution, orders, hold);
-    return end && { ...NOTHING, alarms: end.ofResponses.length > 0 ? end.ofResponses : await end.look() };
+    return end && { ...NOTHING, violations: end.ofResponses.length > 0 ? end.ofResponses : await end.look() };
   }, false)();
-  return found?.alarms.length === 0;
+  return found?.violations.length === 0;
 }
 
 async function race(context: Context, orders: Orders, hold: Hold): Promise<Attempt | null> {
@@ -85,7 +85,7 @@ async function race(context: Context, orders: Orders, hold: Hold): Promise<Attem
   const placeOf = (lane: number) => (requester.servers.length > 1 ? ` at ${requester.servers[lane]!.name}` : '');
   return {
     event: `${point.isOfJob ? 'the job of ' : ''}${names[held]} was held ${action === 'hold' ? 'after' : 'before the commit of'} "${brief(point)}" while ${isBeforeJob ? 'the job of ' : ''}${names[1 - held]} ran`,
-    alarms: ofState.some(isFailure) ? ofState : [...ofResponses, ...ofState],
+    violations: ofState.some(isFailure) ? ofState : [...ofResponses, ...ofState],
     statuses: {
       found: execution.replies.map((reply) => reply?.code),
       sound: expected.endings.map(({ name, order, replies }) => ({
@@ -104,19 +104,19 @@ async function judgeEnd(
   verifier: Verifier,
   execution: Execution,
   expected: Expected,
-  look: () => Promise<readonly Alarm[]>,
-): Promise<readonly Alarm[]> {
+  look: () => Promise<readonly Violation[]>,
+): Promise<readonly Violation[]> {
   const { replies } = execution;
-  const alarms = await verifier.untilRight(look);
-  const [first] = alarms;
+  const violations = await verifier.untilRight(look);
+  const [first] = violations;
   const loser = replies.findIndex((reply) => reply?.outcome !== 'accepted');
-  if (first?.rule !== 'no-serial-order' || loser < 0) return alarms;
+  if (first?.rule !== 'no-serial-order' || loser < 0) return violations;
   const { mismatch, comparedWith } = first;
   const grader = expected.graderFor({ after: 'race', outcomes: [] });
   const isLeftover = ({ fact }: Line): boolean => fact.kind === 'added' || fact.kind === 'shared';
   if (mismatch.missing.length > 0 || !mismatch.extra.every((line) => isLeftover(line) && !grader.isInsistedOn(line)))
-    return alarms;
+    return violations;
   const { outcome } = await execution.complete(loser);
   const isHealed = outcome === 'accepted' && (await look()).every(({ rule }) => onlyWarns(rule));
-  return isHealed ? [{ ...minorAlarm('retry', mismatch, comparedWith), effect: first.effect }] : alarms;
+  return isHealed ? [{ ...minorViolation('retry', mismatch, comparedWith), effect: first.effect }] : violations;
 }

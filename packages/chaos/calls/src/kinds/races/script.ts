@@ -2,7 +2,7 @@ import { callSteps, requestStep, responseStep, type Step } from '../../cases/ste
 import type { Reply } from '../../instruments/harness/entry.ts';
 import type { Instruments } from '../../instruments/harness/instruments.ts';
 import type { Words } from '../../instruments/harness/words.ts';
-import type { Point } from '../../instruments/trace/call.ts';
+import type { Call } from '../../instruments/trace/call.ts';
 
 type Lane = Step['lane'];
 
@@ -37,7 +37,7 @@ export class Script {
   /** Adds the calls since the last ones. @param ofJobs the lane of those in the background */
   calls(lane: Lane, ofJobs = lane): this {
     const { trace, trapped } = this.#context.recorder;
-    const tells = (call: Point): boolean => call === trapped || call.kind === 'write';
+    const tells = (call: Call): boolean => call === trapped || call.kind === 'write';
     this.#parts.push(...callSteps(trace.slice(this.#drawn), ({ isOfJob }) => (isOfJob ? ofJobs : lane), tells));
     this.#drawn = trace.length;
     return this;

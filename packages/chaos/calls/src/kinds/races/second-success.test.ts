@@ -4,7 +4,7 @@ import { hasNewToken } from '../../engine/entries/tokens.ts';
 import type { Fact } from '../../instruments/effects/facts.ts';
 import { Grader } from '../../instruments/effects/grader.ts';
 import { Masks } from '../../instruments/effects/masks.ts';
-import type { Point } from '../../instruments/trace/call.ts';
+import type { Call } from '../../instruments/trace/call.ts';
 import { added, calls, row } from '../../testing/shorthand.ts';
 import type { Expected } from './endings.ts';
 import { judgeSecondSuccess } from './second-success.ts';
@@ -12,7 +12,7 @@ import { judgeSecondSuccess } from './second-success.ts';
 const success = { ...httpStatus(200), outcome: 'accepted' } as const;
 
 /** Each request writes every table of these facts. @param second the outcome of the later request's writes */
-function isHarmless(facts: readonly Fact[], second: Partial<Point>, hasToken = false): boolean {
+function isHarmless(facts: readonly Fact[], second: Partial<Call>, hasToken = false): boolean {
   const own = facts.flatMap(({ subject }) =>
     subject.startsWith('POST')
       ? calls(subject).map((call) => ({ ...call, writes: [subject] }))

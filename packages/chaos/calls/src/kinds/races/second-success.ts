@@ -14,14 +14,14 @@ import { isNamedCounter, isNamedNote } from '../../instruments/effects/names.ts'
 import { noiseIn } from '../../instruments/effects/noise.ts';
 import { isSent, isWrittenBy } from '../../instruments/effects/roles.ts';
 import { findsNothing } from '../../instruments/effects/status.ts';
-import type { Point } from '../../instruments/trace/call.ts';
+import type { Call } from '../../instruments/trace/call.ts';
 import type { Ending, Expected } from './endings.ts';
 
-const writesOf = (fact: Fact, { calls = [] }: Ending, counts = (_: Point) => true): number =>
+const writesOf = (fact: Fact, { calls = [] }: Ending, counts = (_: Call) => true): number =>
   calls.filter((call) => call.kind === 'write' && isWrittenBy(fact, call) && counts(call)).length;
 
 /** An insert that has met its row changes nothing, or is refused. */
-const hasEffect = ({ isEmpty, outcome }: Point): boolean => outcome === 'ok' && !isEmpty;
+const hasEffect = ({ isEmpty, outcome }: Call): boolean => outcome === 'ok' && !isEmpty;
 
 /** A second write of this may grant or lose something: a changed session, a call to another service, or a number in an upsert. */
 function isEdit({ fact }: Line): boolean {

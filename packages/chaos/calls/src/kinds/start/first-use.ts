@@ -1,11 +1,11 @@
 import type { TracedCall } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
 import type { Attempt, Case, CaseSpec } from '../../cases/case.ts';
-import type { Alarm } from '../../cases/violation.ts';
+import type { Violation } from '../../cases/violation.ts';
 import { type Fact, nameOfFact } from '../../instruments/effects/facts.ts';
 import { alone, type Entry } from '../../instruments/harness/entry.ts';
 import { callsOf, entryIn, type Reference, type Sampler } from '../../instruments/harness/sampler.ts';
-import { brief, hasData, isOneOf, isSame, type Point } from '../../instruments/trace/call.ts';
+import { brief, type Call, hasData, isOneOf, isSame } from '../../instruments/trace/call.ts';
 import { quotaOfStarts, WHOLE_START } from '../attempts/budget.ts';
 import { type Context, once } from '../attempts/context.ts';
 import { Verifier } from '../attempts/verifier.ts';
@@ -17,10 +17,10 @@ export interface FirstUse {
   readonly context: Context;
   readonly fresh: Reference;
   /** The calls of `fresh` that have data, and those among them that later requests do not make with the same result. */
-  readonly trace: readonly Point[];
-  readonly differing: readonly Point[];
+  readonly trace: readonly Call[];
+  readonly differing: readonly Call[];
   /** The same without the reads that only find something else. */
-  readonly setUp: readonly Point[];
+  readonly setUp: readonly Call[];
   /** The tables in which its row differs from later ones. */
   readonly tables: readonly string[];
   /** Effects that every new process has again, such as the fetching of a token. */
@@ -127,7 +127,10 @@ export const specOfFirstUse = <Spec extends CaseSpec>(use: FirstUse, spec: Spec)
 });
 
 /** Names its findings apart from those of later requests. */
-export const caseOfFirstUse = (one: Case, revise: (alarm: Alarm, attempt: Attempt) => readonly Alarm[]): Case => ({
+export const caseOfFirstUse = (
+  one: Case,
+  revise: (violation: Violation, attempt: Attempt) => readonly Violation[],
+): Case => ({
   ...one,
   requests: one.requests!.map((request) => ({
     ...request,
@@ -136,7 +139,7 @@ export const caseOfFirstUse = (one: Case, revise: (alarm: Alarm, attempt: Attemp
   })),
   async attempt() {
     const found = await one.attempt();
-    const alarms = found?.alarms.flatMap((alarm) => revise(alarm, found)) ?? [];
-    return found && { ...found, alarms, event: `on a fresh deployment, ${found.event}` };
+    const violations = found?.violations.flatMap((violation) => revise(violation, found)) ?? [];
+    return found && { ...found, violations, event: `on a fresh deployment, ${found.event}` };
   },
 });

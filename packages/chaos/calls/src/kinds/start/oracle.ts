@@ -1,4 +1,4 @@
-import { type Alarm, compared, minorIn } from '../../cases/violation.ts';
+import { compared, minorIn, type Violation } from '../../cases/violation.ts';
 import { linesIn } from '../../instruments/effects/compare.ts';
 import { type Fact, factsOf } from '../../instruments/effects/facts.ts';
 import { type Entry, exchangeOf, type Reply } from '../../instruments/harness/entry.ts';
@@ -33,7 +33,7 @@ export async function judgeStart(
   { rule, subject, error, comparedWith }: Disturbed,
   later: readonly Stage[],
   usual: readonly Fact[],
-): Promise<readonly Alarm[]> {
+): Promise<readonly Violation[]> {
   const { sampler } = context;
   for (const stage of later) error ??= (await runStage(context, stage)).error;
   const [clean, found] = [sampler.linesOf(usual), sampler.linesOf(await stateOf(context))];

@@ -1,5 +1,5 @@
 import type { Instruments } from '../../instruments/harness/instruments.ts';
-import type { Point } from '../../instruments/trace/call.ts';
+import type { Call } from '../../instruments/trace/call.ts';
 import { unscheduledIn } from '../../instruments/trace/unscheduled.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
 
@@ -19,7 +19,7 @@ export interface Stage {
 }
 
 export interface StageEnd {
-  readonly trace: readonly Point[];
+  readonly trace: readonly Call[];
   readonly tookMs: number;
   /** Why it has failed. */
   readonly error: string | undefined;
@@ -122,7 +122,7 @@ export function launch({ recorder, run }: Instruments, stage: Stage, isUntimed =
 export async function runStage(
   context: Instruments,
   stage: Stage,
-  { point, withinMs = Number.POSITIVE_INFINITY }: { readonly point?: Point; readonly withinMs?: number } = {},
+  { point, withinMs = Number.POSITIVE_INFINITY }: { readonly point?: Call; readonly withinMs?: number } = {},
 ): Promise<StageEnd> {
   const { recorder } = context;
   await recorder.begin(point);
@@ -153,7 +153,7 @@ export async function runAll(context: Instruments, stages: readonly Stage[]): Pr
 }
 
 /** Lists the cases of a start that writes nothing. @throws where its writes may only be hidden */
-export async function hasWrites({ run, log }: Instruments, calls: readonly Point[], cases: string): Promise<boolean> {
+export async function hasWrites({ run, log }: Instruments, calls: readonly Call[], cases: string): Promise<boolean> {
   if (calls.some(({ isDurable }) => isDurable)) return true;
   const [opaque] = await unscheduledIn(run.cluster);
   if (opaque !== undefined) throw new Error(`${opaque.what} cannot be held, since ${opaque.why}`);

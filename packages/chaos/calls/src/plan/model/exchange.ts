@@ -4,7 +4,7 @@ import { reportsError } from '@qflow/systems';
 import { type HttpResponse, jsonIn } from '../../instruments/http/message.ts';
 import type { Checkpoint } from '../../instruments/rewind/timeline.ts';
 import type { Change, Gap } from '../../instruments/state/stores.ts';
-import type { Point } from '../../instruments/trace/call.ts';
+import type { Call } from '../../instruments/trace/call.ts';
 import { withoutIds } from './endpoint-names.ts';
 import type { Footprint } from './footprint.ts';
 import type { Invocation } from './invocation.ts';
@@ -34,7 +34,7 @@ export interface Exchange {
   readonly invocation: Invocation;
   /** The project's test that has sent it. */
   readonly test?: string;
-  /** That of its observation in that test. */
+  /** Identifies this request across runs: the name of its test, and its position there. */
   readonly key?: string;
   readonly response: Verdict | 'stream' | 'too-large' | 'broken' | 'uncompared';
   /** The reason for `uncompared`. Such a request is never replayed. */
@@ -65,7 +65,7 @@ export interface Exchange {
   /** Of the response to a write. */
   readonly ids?: Ids;
   /** With those of its jobs. Requests with the same calls share them. */
-  readonly calls: readonly Point[];
+  readonly calls: readonly Call[];
 }
 
 export const verdictOf = ({ status, headers, body }: HttpResponse): Verdict => ({
@@ -86,7 +86,7 @@ export const clipped = (changes: readonly Change[]): readonly Change[] =>
     rows.slice(0, Math.ceil(MOST_CHANGES / length)),
   );
 
-export function summaryOf(calls: readonly Point[]): Pick<Exchange, 'touches' | 'writes' | 'commits' | 'sent'> {
+export function summaryOf(calls: readonly Call[]): Pick<Exchange, 'touches' | 'writes' | 'commits' | 'sent'> {
   const durable = calls.filter(({ isDurable }) => isDurable);
   return {
     touches: [...new Set(calls.flatMap(({ touches }) => touches))],

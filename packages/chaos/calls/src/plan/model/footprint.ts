@@ -1,7 +1,7 @@
 import { groupsOf } from '@qflow/core';
 import { isIdColumn } from '../../instruments/effects/facts.ts';
 import type { Change } from '../../instruments/state/stores.ts';
-import { type Point, plainTable } from '../../instruments/trace/call.ts';
+import { type Call, plainTable } from '../../instruments/trace/call.ts';
 import { cellsOf, distinctRows, type Found, isSameRow, type Row, type Rows } from './rows.ts';
 import { type Routed, type Value, valuesIn } from './values.ts';
 
@@ -29,7 +29,7 @@ export interface Footprint {
   readonly rows: readonly Row[];
 }
 
-export function footprintOf(sent: Routed, calls: readonly Point[], changes: readonly Change[], all: Rows): Footprint {
+export function footprintOf(sent: Routed, calls: readonly Call[], changes: readonly Change[], all: Rows): Footprint {
   const written = groupsOf(changes, ({ table }) => table)
     .flatMap((same, _, { length }) => same.slice(0, Math.ceil(MOST_ROWS / length)))
     .map(({ table, key, before, after }): WrittenRow => {
@@ -67,14 +67,14 @@ export function footprintOf(sent: Routed, calls: readonly Point[], changes: read
 }
 
 /** The words in the conditions of a call. Those of SQL follow its WHERE. */
-export function conditionWordsOf({ shape }: Pick<Point, 'shape'>): readonly string[] {
+export function conditionWordsOf({ shape }: Pick<Call, 'shape'>): readonly string[] {
   const isSql = /^(select|insert|update|delete|with)\b.* (from|into|set) |^(insert into|delete from) /.test(shape);
   const text = isSql ? (/ where (.*?)(?: order by | returning |$)/.exec(shape)?.[1] ?? '') : shape;
   return text.toLowerCase().match(/[\w$]+/g) ?? [];
 }
 
 /** By table, in the order of the calls. */
-function conditionsIn(calls: readonly Point[]): ReadonlyMap<string, ReadonlySet<string>> {
+function conditionsIn(calls: readonly Call[]): ReadonlyMap<string, ReadonlySet<string>> {
   const uses = calls.flatMap((call) => call.touches.map((table) => ({ table: plainTable(table), call })));
   return new Map(
     groupsOf(uses, ({ table }) => table).map((same) => [

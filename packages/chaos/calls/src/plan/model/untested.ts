@@ -4,7 +4,7 @@ import { Unanswered } from '../../instruments/harness/outside-calls.ts';
 import { describeUnseen, type Unseen } from '../../instruments/visibility/unseen.ts';
 
 /** The reason why an endpoint gets no verdict. */
-export type Obstacle = Cause;
+export type UntestedReason = Cause;
 
 type Cause =
   | { readonly cause: 'never-succeeded'; readonly statuses: readonly number[] }
@@ -24,16 +24,16 @@ type Cause =
 
 export class Untested extends Error {
   override readonly name = 'Untested';
-  readonly obstacle: Obstacle;
+  readonly untestedReason: UntestedReason;
 
-  constructor(obstacle: Obstacle) {
-    super(explain(obstacle).why);
-    this.obstacle = obstacle;
+  constructor(untestedReason: UntestedReason) {
+    super(explain(untestedReason).why);
+    this.untestedReason = untestedReason;
   }
 }
 
-export function obstacleOf(thrown: unknown): Obstacle {
-  if (thrown instanceof Untested) return thrown.obstacle;
+export function untestedReasonOf(thrown: unknown): UntestedReason {
+  if (thrown instanceof Untested) return thrown.untestedReason;
   if (thrown instanceof Unanswered) return { cause: 'outside', ...thrown.explained };
   if (thrown instanceof NotServed)
     return {
@@ -49,11 +49,11 @@ const RESTART = 'If the server keeps this in memory, turn its cache off or set "
 export const IN_TRANSACTION = 'Send its statements one by one, or call its procedure inside a transaction';
 const LIMITS = 'Turn rate limits off, and let tokens outlast the run.';
 
-export function explain(obstacle: Obstacle): { readonly why: string; readonly fix: string } {
-  switch (obstacle.cause) {
+export function explain(untestedReason: UntestedReason): { readonly why: string; readonly fix: string } {
+  switch (untestedReason.cause) {
     case 'never-succeeded':
       return {
-        why: `the traffic only got ${obstacle.statuses.join(', ') || 'broken connections'}`,
+        why: `the traffic only got ${untestedReason.statuses.join(', ') || 'broken connections'}`,
         fix: 'Add a test in which it succeeds.',
       };
     case 'stream':
@@ -78,40 +78,40 @@ export function explain(obstacle: Obstacle): { readonly why: string; readonly fi
         fix: `${IN_TRANSACTION}, or add it to "traffic.skip".`,
       };
     case 'status-differs':
-      return { why: `a replay got another response: ${obstacle.response}`, fix: `${RESTART} ${LIMITS}` };
+      return { why: `a replay got another response: ${untestedReason.response}`, fix: `${RESTART} ${LIMITS}` };
     case 'replay-differs':
       return {
-        why: `its test got ${obstacle.own}, and a replay got ${obstacle.replayed}: ${obstacle.error}`,
+        why: `its test got ${untestedReason.own}, and a replay got ${untestedReason.replayed}: ${untestedReason.error}`,
         fix: 'A replay runs in a thread of its own, so let the application set up all that a request needs. Or add it to "tests.skip".',
       };
     case 'stopped-replaying':
-      return { why: `after its cases a replay differed: ${obstacle.response}`, fix: LIMITS };
+      return { why: `after its cases a replay differed: ${untestedReason.response}`, fix: LIMITS };
     case 'rows-differ':
       return {
-        why: `a replay did not change ${obstacle.subject} as the recording did`,
+        why: `a replay did not change ${untestedReason.subject} as the recording did`,
         fix: `${RESTART} If it varies by itself, add it to "ignore".`,
       };
     case 'written-back':
       return {
-        why: `after a rewind, the server writes newer values into ${obstacle.subject}`,
+        why: `after a rewind, the server writes newer values into ${untestedReason.subject}`,
         fix: `${RESTART} If that does no harm, add it to "ignore".`,
       };
     case 'numbers-differ':
       return {
-        why: `${obstacle.subject} keeps counting after a rewind`,
+        why: `${untestedReason.subject} keeps counting after a rewind`,
         fix: `${RESTART} If that does no harm, add it to "ignore".`,
       };
     case 'read-differs':
-      return { why: `after a rewind, ${obstacle.subject} still shows the write`, fix: RESTART };
+      return { why: `after a rewind, ${untestedReason.subject} still shows the write`, fix: RESTART };
     case 'dependency-differs':
       return {
-        why: `another service refuses "${obstacle.subject}" when it is repeated`,
+        why: `another service refuses "${untestedReason.subject}" when it is repeated`,
         fix: 'Use a mock that keeps no state, or write an operation for it.',
       };
     case 'no-work':
       return {
-        why: `it found no work in the ${obstacle.states} states that were tried`,
-        fix: `Let a request or "before" leave a row that is due${obstacle.tables.length > 0 ? ` in ${obstacle.tables.join(' or ')}` : ''}, or shorten its waiting time in "env".`,
+        why: `it found no work in the ${untestedReason.states} states that were tried`,
+        fix: `Let a request or "before" leave a row that is due${untestedReason.tables.length > 0 ? ` in ${untestedReason.tables.join(' or ')}` : ''}, or shorten its waiting time in "env".`,
       };
     case 'command-unseen':
       return {
@@ -119,26 +119,26 @@ export function explain(obstacle: Obstacle): { readonly why: string; readonly fi
         fix: 'Let it take its addresses from "env", and turn off a timer that makes the same calls.',
       };
     case 'command-fails':
-      return { why: obstacle.response, fix: 'Name a command that does its work once, and exits with 0.' };
+      return { why: untestedReason.response, fix: 'Name a command that does its work once, and exits with 0.' };
     case 'command-differs':
       return {
-        why: `a later run from the same state ended otherwise: ${obstacle.response}`,
+        why: `a later run from the same state ended otherwise: ${untestedReason.response}`,
         fix: 'Keep its files, such as a lock, in {data}, and let its rows stay due while the test runs.',
       };
     case 'not-reached':
       return {
-        why: `a case did not meet its call, "${obstacle.call}"`,
+        why: `a case did not meet its call, "${untestedReason.call}"`,
         fix: 'Turn off the cache or the circuit breaker that hides it.',
       };
     case 'unseen':
-      return { why: describeUnseen(obstacle.unseen), fix: SKIP };
+      return { why: describeUnseen(untestedReason.unseen), fix: SKIP };
     case 'outside':
     case 'refused':
     case 'test-setup':
-      return { why: obstacle.why, fix: obstacle.fix };
+      return { why: untestedReason.why, fix: untestedReason.fix };
     case 'error':
-      return { why: obstacle.message, fix: 'Remove that cause, and test it again with --endpoint.' };
+      return { why: untestedReason.message, fix: 'Remove that cause, and test it again with --endpoint.' };
     case 'internal-error':
-      return { why: obstacle.message, fix: INTERNAL_ADVICE };
+      return { why: untestedReason.message, fix: INTERNAL_ADVICE };
   }
 }

@@ -2,7 +2,7 @@ import type { Instruments } from '../../instruments/harness/instruments.ts';
 import { kindsOfCommands } from '../../kinds/commands.ts';
 import { outlineOf, type Suite } from '../../kinds/kind.ts';
 import { describeForecast, type Forecast, forecastOf } from '../../plan/forecast.ts';
-import { explain, obstacleOf } from '../../plan/model/untested.ts';
+import { explain, untestedReasonOf } from '../../plan/model/untested.ts';
 import type { Planner } from '../../plan/planner.ts';
 import { effectOf, findWork, type Moment } from './search.ts';
 import { isSkipped, pairWithItself, pairWithRequest } from './subjects.ts';
@@ -31,7 +31,7 @@ export async function describeCommands(
   for (const command of instruments.commands.names) {
     const row = await rowOf(command).catch((thrown) => {
       instruments.run.signal.throwIfAborted();
-      const { why, fix } = explain(obstacleOf(thrown));
+      const { why, fix } = explain(untestedReasonOf(thrown));
       return without(`untested: ${why}. ${fix}`);
     });
     rows.push({ ...row, line: `Command ${command}: ${row.text}` });

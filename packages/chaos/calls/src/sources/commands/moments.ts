@@ -17,7 +17,7 @@ export async function momentsOfTraffic(
   const replayer = new Replayer(recording, restarts);
   const originAt = (to: Checkpoint) =>
     checkpointOrigin(instruments, timeline, to, { restarts: false, hasFiles: false });
-  const moments = traffic.tape.filter(traffic.isWrite).map((write): Moment => {
+  const moments = traffic.exchanges.filter(traffic.isWrite).map((write): Moment => {
     const [entry, { calls, changes, before }] = [replayer.entryOf(write), write];
     return {
       origin: originAt(before),

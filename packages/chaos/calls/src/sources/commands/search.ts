@@ -6,7 +6,7 @@ import type { Entry, Origin } from '../../instruments/harness/entry.ts';
 import type { Instruments } from '../../instruments/harness/instruments.ts';
 import { Unanswered } from '../../instruments/harness/outside-calls.ts';
 import type { Change } from '../../instruments/state/stores.ts';
-import { hasData, isAmong, type Point } from '../../instruments/trace/call.ts';
+import { type Call, hasData, isAmong } from '../../instruments/trace/call.ts';
 import { meets } from '../../instruments/trace/timers.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
 import { changedCells } from '../../plan/effects.ts';
@@ -20,7 +20,7 @@ const MOST_PARTNERS = 6;
 
 interface Work {
   readonly entry: Entry;
-  readonly calls: readonly Point[];
+  readonly calls: readonly Call[];
   readonly changes: readonly Change[];
 }
 
@@ -32,7 +32,7 @@ export interface Moment {
 }
 
 /** One run of a command without a fault. */
-export interface Probe extends Work {
+export interface Trial extends Work {
   readonly moment: Moment;
   readonly reply: CommandReply;
   readonly tookMs: number;
@@ -55,8 +55,8 @@ export const effectOf = (work: Work): string =>
     .join('; ');
 
 /** The most kinds of change win, and then the smallest whole batch. */
-function scoreOf(probe: Probe): number {
-  const parts = groupedParts(probe);
+function scoreOf(trial: Trial): number {
+  const parts = groupedParts(trial);
   const rows = Math.max(...parts.map(({ length }) => length));
   return (BATCH + 1) * parts.length + Math.min(rows, BATCH) + 1 / (rows + 1);
 }
@@ -65,39 +65,39 @@ const meet = (one: Work, other: Work): boolean => one.calls.some((call) => meets
 
 /** Runs a command in the states around the writes that meet its tables. @throws Untested where it works in none */
 export async function findWork(instruments: Instruments, command: string, moments: readonly Moment[]) {
-  const probes: Probe[] = [];
-  const working: Probe[] = [];
+  const trials: Trial[] = [];
+  const working: Trial[] = [];
   let open = moments.slice(-1);
-  while (open.length > 0 && probes.length < MOST_STATES[working.length > 0 ? 'usual' : 'withoutWork']) {
-    const { hasWork, ...probe } = await probeAt(instruments, command, open[0]!);
-    if (probe.reply.meaning === 'timeout')
-      throw new Untested({ cause: 'command-fails', response: probe.reply.response });
+  while (open.length > 0 && trials.length < MOST_STATES[working.length > 0 ? 'usual' : 'withoutWork']) {
+    const { hasWork, ...trial } = await trialAt(instruments, command, open[0]!);
+    if (trial.reply.meaning === 'timeout')
+      throw new Untested({ cause: 'command-fails', response: trial.reply.response });
     // It may have worked on a database of its own, which no rewind reaches.
-    if (probe.reply.outcome === 'accepted' && probes.length === 0 && probe.calls.every(({ isOfJob }) => isOfJob))
+    if (trial.reply.outcome === 'accepted' && trials.length === 0 && trial.calls.every(({ isOfJob }) => isOfJob))
       throw new Untested({ cause: 'command-unseen' });
-    probes.push(probe);
-    if (hasWork) working.push(probe);
-    open = candidatesIn(moments, probes).filter((one) => !probes.some(({ moment }) => moment === one));
+    trials.push(trial);
+    if (hasWork) working.push(trial);
+    open = candidatesIn(moments, trials).filter((one) => !trials.some(({ moment }) => moment === one));
   }
   const [best] = working.toSorted((one, other) => scoreOf(other) - scoreOf(one));
-  if (best === undefined) throw whyNoWork(probes);
+  if (best === undefined) throw whyNoWork(trials);
   const partners = partnersIn(working);
   return {
     best,
     partners: partners.slice(0, MOST_PARTNERS),
     isWhole:
       partners.length <= MOST_PARTNERS &&
-      open.every(({ next }) => !next || probes.some(({ moment }) => moment.next?.title === next.title)),
+      open.every(({ next }) => !next || trials.some(({ moment }) => moment.next?.title === next.title)),
   };
 }
 
 /** In rounds with one write of each path. The others come last, since a view or a job may hide where a write meets a command. */
-function candidatesIn(moments: readonly Moment[], probes: readonly Probe[]): readonly Moment[] {
-  const near = moments.filter(({ next }) => next && probes.some((probe) => meet(probe, next)));
+function candidatesIn(moments: readonly Moment[], trials: readonly Trial[]): readonly Moment[] {
+  const near = moments.filter(({ next }) => next && trials.some((trial) => meet(trial, next)));
   const rounds = groupsOf(near, ({ next }) => next!.title)
     .flatMap((same) => same.map((moment, round) => ({ moment, round })))
     .sort((one, other) => one.round - other.round);
-  const isIdle = probes.every(({ changes, reply }) => changes.length === 0 && reply.outcome === 'accepted');
+  const isIdle = trials.every(({ changes, reply }) => changes.length === 0 && reply.outcome === 'accepted');
   return [
     moments[0]!,
     ...rounds.flatMap(({ moment }) => [moments[moments.indexOf(moment) + 1]!, moment]),
@@ -106,30 +106,30 @@ function candidatesIn(moments: readonly Moment[], probes: readonly Probe[]): rea
 }
 
 /** One for each path. A write that changes a row of the command comes before one that only shares a table. */
-function partnersIn(working: readonly Probe[]): readonly Probe[] {
-  const sharesRow = ({ changes, moment }: Probe): boolean =>
+function partnersIn(working: readonly Trial[]): readonly Trial[] {
+  const sharesRow = ({ changes, moment }: Trial): boolean =>
     moment.next!.changes.some(
       ({ table, key, before }) => before && changes.some((one) => one.table === table && one.key === key),
     );
   const all = working
-    .filter((probe) => probe.moment.next?.isSkipped === false && (sharesRow(probe) || meet(probe, probe.moment.next)))
+    .filter((trial) => trial.moment.next?.isSkipped === false && (sharesRow(trial) || meet(trial, trial.moment.next)))
     .sort((one, other) => Number(sharesRow(other)) - Number(sharesRow(one)));
   return groupsOf(all, ({ moment }) => moment.next!.title).map(([first]) => first!);
 }
 
-function whyNoWork(probes: readonly Probe[]): Untested {
-  const { reply } = probes.find((one) => one.reply.outcome !== 'accepted') ?? {};
+function whyNoWork(trials: readonly Trial[]): Untested {
+  const { reply } = trials.find((one) => one.reply.outcome !== 'accepted') ?? {};
   if (reply !== undefined) return new Untested({ cause: 'command-fails', response: reply.error ?? reply.response });
-  const tables = probes.flatMap(({ calls }) => calls.flatMap(({ isEmpty, touches }) => (isEmpty ? touches : [])));
-  return new Untested({ cause: 'no-work', states: probes.length, tables: [...new Set(tables)].slice(0, BATCH) });
+  const tables = trials.flatMap(({ calls }) => calls.flatMap(({ isEmpty, touches }) => (isEmpty ? touches : [])));
+  return new Untested({ cause: 'no-work', states: trials.length, tables: [...new Set(tables)].slice(0, BATCH) });
 }
 
-async function probeAt(instruments: Instruments, command: string, moment: Moment) {
+async function trialAt(instruments: Instruments, command: string, moment: Moment) {
   const { recorder, requester, stores, outside } = instruments;
   const entry = commandEntry(instruments, command, moment.origin);
   const missed = outside.begin();
   const send = await requester.fresh(entry);
-  async function run(): Promise<Probe> {
+  async function run(): Promise<Trial> {
     await recorder.begin();
     await stores.mark();
     const beganMs = recorder.nowMs;
@@ -145,17 +145,17 @@ async function probeAt(instruments: Instruments, command: string, moment: Moment
       !(expires && stores.hasDatabase) && (isAmong(table, written) || !recorder.background.writes(table));
     return { entry, moment, reply, tookMs, calls, changes: writes ? (await stores.changes()).filter(isWork) : [] };
   }
-  const probe = await run();
+  const trial = await run();
   const unguarded = await whyUnguarded(instruments.application, instruments.run.cluster);
   if (unguarded !== null) throw new Error(unguarded);
   const unanswered = missed();
   if (unanswered !== undefined) throw new Unanswered(unanswered);
-  const isIdle = probe.changes.length === 0 || (findsNothing(probe) && effectOf(await run()) === effectOf(probe));
-  return { ...probe, hasWork: probe.reply.outcome === 'accepted' && !isIdle };
+  const isIdle = trial.changes.length === 0 || (findsNothing(trial) && effectOf(await run()) === effectOf(trial));
+  return { ...trial, hasWork: trial.reply.outcome === 'accepted' && !isIdle };
 }
 
 /** Such a run may only have noted that it has run. */
-function findsNothing({ calls, changes }: Probe): boolean {
+function findsNothing({ calls, changes }: Trial): boolean {
   const changed = changes.map(({ table }) => table);
   const others = calls.filter((call) => hasData(call) && call.touches.some((table) => !isAmong(table, changed)));
   return !changes.some(isSending) && others.length > 0 && others.every(({ isEmpty }) => isEmpty);

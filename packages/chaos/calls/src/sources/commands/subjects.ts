@@ -7,20 +7,20 @@ import { alone } from '../../instruments/harness/entry.ts';
 import type { Instruments } from '../../instruments/harness/instruments.ts';
 import { matchesEndpoint } from '../../instruments/http/routes.ts';
 import type { Filter } from '../../plan/filter.ts';
-import { obstacleOf } from '../../plan/model/untested.ts';
-import { effectOf, findWork, type Moment, type Probe } from './search.ts';
+import { untestedReasonOf } from '../../plan/model/untested.ts';
+import { effectOf, findWork, type Moment, type Trial } from './search.ts';
 
 export const isSkipped = ({ application }: Instruments, command: string): boolean =>
   matchesEndpoint(application.requests.traffic?.skip ?? [], titleOfCommand(command));
 
-export const pairWithItself = ({ entry }: Probe): Pair => ({
+export const pairWithItself = ({ entry }: Trial): Pair => ({
   names: [entry.name, 'a second run'],
   origin: entry.origin,
   entries: [entry, entry],
   held: [0],
 });
 
-export const pairWithRequest = ({ entry, moment: { next } }: Probe): Pair => ({
+export const pairWithRequest = ({ entry, moment: { next } }: Trial): Pair => ({
   names: [entry.name, next!.title],
   origin: next!.entry.origin,
   entries: [entry, next!.entry],
@@ -58,7 +58,7 @@ export class CommandSubjects {
       run.onCase(title, place + 1, this.#chosen.length);
       const subject = await this.#subjectOf(command).catch((thrown) => {
         run.signal.throwIfAborted();
-        coverage.end(title, obstacleOf(thrown));
+        coverage.end(title, untestedReasonOf(thrown));
       });
       if (subject) yield subject;
       run.tell?.(coverage.lineOf(title), 'detail');

@@ -4,7 +4,7 @@ import { alone, type Scenario } from '../../instruments/harness/entry.ts';
 import { type Instruments, openStores } from '../../instruments/harness/instruments.ts';
 import { internalErrorIn } from '../../instruments/harness/internal-error.ts';
 import { callsOf, entryIn, type Reference, Sampler, type Sampling } from '../../instruments/harness/sampler.ts';
-import { hasData, labelOf, type Point } from '../../instruments/trace/call.ts';
+import { type Call, hasData, labelOf } from '../../instruments/trace/call.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
 import { latestMsOf } from '../../instruments/visibility/late-writes.ts';
 import { survey } from '../../instruments/visibility/survey.ts';
@@ -84,7 +84,7 @@ async function estimate(context: Sampling, subject: Subject, plain: Reference): 
 }
 
 /** A bracket joins the calls of a transaction. */
-function lineOf(call: Point, place: number, calls: readonly Point[]): string {
+function lineOf(call: Call, place: number, calls: readonly Call[]): string {
   const wasOpen = calls.slice(0, place).findLast(({ connection }) => connection === call.connection)?.isInTransaction;
   const bracket = call.isInTransaction ? (wasOpen ? '│' : '┌') : wasOpen ? '└' : ' ';
   return `  ${bracket} ${labelOf(call)}${call.isDurable ? '  (durable)' : ''}`;

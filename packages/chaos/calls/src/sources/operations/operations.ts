@@ -16,7 +16,7 @@ import { budgets } from '../../kinds/attempts/budget.ts';
 import type { Suite } from '../../kinds/kind.ts';
 import type { Offer } from '../../plan/planner.ts';
 import { entriesOf, readOf, variantOf, type Written, withInput } from './entries.ts';
-import { pairsOf, readsBefore, sequelsAmong } from './pairs.ts';
+import { followUpsAmong, pairsOf, readsBefore } from './pairs.ts';
 import { watchTrial } from './signs.ts';
 
 export const offerOfOperations = (instruments: Instruments): Offer => ({
@@ -57,7 +57,7 @@ export function subjectOf(instruments: Instruments, all: readonly Written[], ent
   return {
     ...after(entry.prefix, name, entry),
     others: operation.overwrites ? [after([entry], 'overwrite', variantOf(entry, { key: 'existing' }))] : [],
-    sequels: () => sequelsAmong(instruments, entry, all),
+    followUps: () => followUpsAmong(instruments, entry, all),
     readsBeside: () => readsBefore(instruments, entry),
     twoItems: () => twoItemsOf(instruments, entry),
     read: ({ samples }) =>

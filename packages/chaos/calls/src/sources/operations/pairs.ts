@@ -1,10 +1,10 @@
 import { type Application, canSend, holesIn, holesOf, type ItemOperation, useOf } from '@qflow/systems';
-import type { Pair, Sequel } from '../../cases/subject.ts';
+import type { FollowUp, Pair } from '../../cases/subject.ts';
 import { itemOrigin } from '../../engine/origins/item.ts';
 import type { Entry } from '../../instruments/harness/entry.ts';
 import type { Instruments } from '../../instruments/harness/instruments.ts';
 import { callsOf, type Reference, type Sampling } from '../../instruments/harness/sampler.ts';
-import { isSameTable, type Point } from '../../instruments/trace/call.ts';
+import { type Call, isSameTable } from '../../instruments/trace/call.ts';
 import { meets } from '../../instruments/trace/timers.ts';
 import { readOf, variantOf, type Written } from './entries.ts';
 
@@ -23,7 +23,7 @@ async function whyApart({ requester, stores, run }: Instruments, plain: Referenc
   const { calls, reply } = await requester.profileOf(other);
   const related = (table: string) =>
     stores.foreignKeys.flatMap((key) => (isSameTable(key.target, table) ? key.table : []));
-  const widened = (call: Point): Point => ({ ...call, writes: [...call.writes, ...call.writes.flatMap(related)] });
+  const widened = (call: Call): Call => ({ ...call, writes: [...call.writes, ...call.writes.flatMap(related)] });
   const others = calls.map(widened);
   if (
     reply.outcome !== 'accepted' ||
@@ -98,7 +98,7 @@ const headerHolesOf = (headers: Readonly<Record<string, string>>, { write }: Ite
   Object.values({ ...headers, ...write.headers }).flatMap(holesIn);
 
 /** The operations that follow an entry on its item, or that share a parent with it. */
-export function sequelsAmong(instruments: Instruments, entry: Written, all: readonly Written[]): readonly Sequel[] {
+export function followUpsAmong(instruments: Instruments, entry: Written, all: readonly Written[]): readonly FollowUp[] {
   return all.flatMap((other) => {
     const follows = other.parent === entry;
     if (other === entry || !(follows || (entry.parent !== undefined && other.parent === entry.parent))) return [];

@@ -2,7 +2,7 @@ import type { Route } from '@qflow/adapters';
 import type { Statement } from '../../instruments/trace/statement.ts';
 import type { Exchange } from '../../plan/model/exchange.ts';
 import type { Invocation } from '../../plan/model/invocation.ts';
-import type { Obstacle } from '../../plan/model/untested.ts';
+import type { UntestedReason } from '../../plan/model/untested.ts';
 import type { Login } from '../../plan/model/values.ts';
 
 /** The calls of an invocation, without their arguments. Invocations with the same calls share one such object. */
@@ -57,26 +57,26 @@ export interface Observation extends Pick<Invocation, 'kind' | 'isGuessed' | 'ma
   readonly login?: Login;
   /** The endpoints of the last reads before it in its test. Its cases would send these. */
   readonly reads: readonly string[];
-  /** It can be repeated, but for the obstacle. */
+  /** The adapter can replay this request. `untestedReason` may still forbid that. */
   readonly isRepeatable: boolean;
-  readonly obstacle?: Obstacle | undefined;
+  readonly untestedReason?: UntestedReason | undefined;
 }
 
 /** An invocation, as one replay in the pause of its test has shown it. */
-export interface Probe extends Exchange {
+export interface Replay extends Exchange {
   readonly key: string;
   readonly test: string;
   readonly route: Route | undefined;
   /** Of a write. It follows from this request alone, so the order of the tests does not change it. */
   readonly effect?: string;
-  readonly obstacle?: Obstacle;
+  readonly untestedReason?: UntestedReason;
 }
 
 /** The knowledge about observed invocations that their replays have added, by their keys. */
-export interface Replays {
-  readonly probes: ReadonlyMap<string, Probe>;
-  /** The reason for each that has no probe, and will get none. */
-  readonly obstacles: ReadonlyMap<string, Obstacle>;
+export interface ReplayLog {
+  readonly replays: ReadonlyMap<string, Replay>;
+  /** The reason for each invocation that has no replay, and will get none. */
+  readonly untestedReasons: ReadonlyMap<string, UntestedReason>;
 }
 
 export const hasSucceeded = ({ outcome }: Observation): boolean => outcome !== undefined && outcome.status < 400;

@@ -5,10 +5,10 @@ import { listUnknownWebhooks } from '../../engine/entries/webhooks.ts';
 import type { Instruments } from '../../instruments/harness/instruments.ts';
 import { asAdvice } from '../../instruments/harness/internal-error.ts';
 import { Since } from '../../instruments/harness/since.ts';
-import { MOST_LOANS } from '../../plan/cross-test-pairs.ts';
+import { MOST_CROSS_TEST_PAIRS } from '../../plan/cross-test-pairs.ts';
 import { affectedAmong, Filter } from '../../plan/filter.ts';
 import type { Preview } from '../../plan/forecast.ts';
-import { countLoans } from '../../plan/jobs.ts';
+import { countCrossTestPairs } from '../../plan/jobs.ts';
 import { NO_CASE, previewOf } from '../../plan/preview.ts';
 import { isTimed, type Selection } from '../../plan/selection.ts';
 import { FAILED_TESTS_EVENT } from '../checks.ts';
@@ -21,7 +21,7 @@ import { hasSucceeded } from './observation.ts';
 import { type ObservedTests, observeTests, someOf, warningsOfSetUp } from './observe/tests.ts';
 import { TestRequests } from './plan/test-requests.ts';
 import { confine } from './worker/confinement.ts';
-import { describeNoSandbox, explainInTests, missedObstacle, WITHOUT_STORE } from './worker/wording.ts';
+import { describeNoSandbox, explainInTests, reasonAfterMiss, WITHOUT_STORE } from './worker/wording.ts';
 import type { Worker } from './worker/worker.ts';
 
 interface Stages {
@@ -84,7 +84,7 @@ export function previewTests(
       source: 'tests',
       cores: Math.min(pool.size, availableParallelism()),
       forecastOf: (job) => work.forecastOf(job),
-      whyUntested: (obstacle) => explainInTests(obstacle).why,
+      whyUntested: (untestedReason) => explainInTests(untestedReason).why,
       remarks: [
         ...failed.map((test) => `Failed: ${test}`),
         ...(withoutRequest ? [leftOutFor(withoutRequest)].map(({ what, why }) => `Left out: ${what}: ${why}`) : []),
@@ -152,7 +152,7 @@ function affectedIn({ observations, whyFailed }: ObservedTests, since: Since): R
 }
 
 async function execute(pool: Pool, { work, rounds, plansOnTheWay }: Stages): Promise<void> {
-  const stops = work.visits().flatMap((visit) => visit.stops);
+  const stops = work.pausePlans().flatMap((pausePlan) => pausePlan.stops);
   pool.prepare(new Set(stops.map(({ endpoint }) => endpoint)).size);
   // Only all replays together tell which request is the best of its path, and which partners it has.
   if (!plansOnTheWay && stops.length > 1) await rounds.run(work, false);
@@ -176,13 +176,13 @@ function listUnknownEntries({ application, run, log }: Instruments, endpoints: r
   }
 }
 
-function listLoans({ log }: Instruments, { planned, schedule }: TestWork): void {
-  const { all, apart, untried } = countLoans(planned.plan, schedule.borrowings);
+function listCrossTestPairs({ log }: Instruments, { planned, schedule }: TestWork): void {
+  const { all, apart, untried } = countCrossTestPairs(planned.plan, schedule.borrowings);
   const pairs = 'of requests from different tests';
   if (untried > 0)
     log.leaveOut(
       `${untried} of ${counted(all, 'pair')} ${pairs}`,
-      `each path races at most ${MOST_LOANS.raced} entries of other tests, and not every call can be made in another test`,
+      `each path races at most ${MOST_CROSS_TEST_PAIRS.raced} entries of other tests, and not every call can be made in another test`,
     );
   if (apart > 0)
     log.leaveOut(
@@ -204,7 +204,7 @@ function conclude(instruments: Instruments, { observed, work }: Stages, selectio
   const { rows } = planned.plan;
   const hasCalls = observations.some(({ statements }) => statements.touches.length > 0 || statements.summary !== '');
   const changesNothing = rows.some(
-    ({ obstacle }) => obstacle?.cause === 'no-change' || obstacle?.cause === 'never-succeeded',
+    ({ untestedReason }) => untestedReason?.cause === 'no-change' || untestedReason?.cause === 'never-succeeded',
   );
   if (!hasCalls && whyFailed === undefined && changesNothing && planned.observed.paths.all.length === 0)
     throw new Error(WITHOUT_STORE);
@@ -213,12 +213,12 @@ function conclude(instruments: Instruments, { observed, work }: Stages, selectio
   schedule.conclude(planned.plan);
   for (const title of coverage.open) {
     const { path } = rows.find((row) => row.title === title) ?? {};
-    if (typeof run.selection !== 'object') coverage.end(title, work.whyLost(path?.writes ?? []) ?? missedObstacle());
+    if (typeof run.selection !== 'object') coverage.end(title, work.whyLost(path?.writes ?? []) ?? reasonAfterMiss());
   }
   for (const name of planned.observed.queries) log.leaveOut(name, 'it only queries, so it counts as a read');
   for (const effect of planned.observed.habits)
     log.leaveOut(`the writes that several reads make (${effect})`, 'only the first endpoints with them are tested');
-  if (selection.suites.includes('races') && typeof run.selection !== 'object') listLoans(instruments, work);
+  if (selection.suites.includes('races') && typeof run.selection !== 'object') listCrossTestPairs(instruments, work);
   if (result.withoutRequest !== undefined) {
     const { what, why } = leftOutFor(result.withoutRequest);
     log.leaveOut(what, why);

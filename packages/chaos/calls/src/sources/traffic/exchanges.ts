@@ -24,14 +24,14 @@ const asset = /\.([cm]?[jt]sx?|css|map|png|jpe?g|svg|webp|ico|woff2?|vue|svelte)
 export const BACKGROUND = 'the background';
 
 /** Runs the traffic, one request at a time, with a checkpoint before each write. The recording stays in memory. */
-export async function recordTape(
+export async function recordExchanges(
   context: Instruments,
   timeline: Timeline,
   source: TrafficRecorder,
   since?: Since,
 ): Promise<readonly Exchange[]> {
   const { run, application, recorder, requester, stores } = context;
-  const tape: Exchange[] = [];
+  const exchanges: Exchange[] = [];
   const names = new EndpointNames();
   names.learnSeeds(await stores.take());
   const finalNames: (() => string)[] = [];
@@ -50,9 +50,9 @@ export async function recordTape(
 
   function noteLateFunctions(): void {
     const lines = since?.log.take() ?? [];
-    const lastWrite = tape.findLastIndex(({ isRead }) => !isRead);
-    for (const place of new Set([lastWrite, tape.length - 1])) functions[place]?.push(...lines);
-    since?.note(tape.length === 0 ? { kind: 'start' } : { kind: 'request', endpoint: BACKGROUND }, lines);
+    const lastWrite = exchanges.findLastIndex(({ isRead }) => !isRead);
+    for (const place of new Set([lastWrite, exchanges.length - 1])) functions[place]?.push(...lines);
+    since?.note(exchanges.length === 0 ? { kind: 'start' } : { kind: 'request', endpoint: BACKGROUND }, lines);
   }
 
   /** A checkpoint inside a job would lose that job. The first success of an endpoint shows how long its jobs stay silent. */
@@ -102,13 +102,13 @@ export async function recordTape(
     const endpoint = name();
     finalNames.push(name);
     if (!isRead || early.length > 0) await rest(endpoint);
-    if (!isRead) polling.afterWrite(tape.length, recorder.nowMs - recorder.quietMs, recorder.nowMs);
+    if (!isRead) polling.afterWrite(exchanges.length, recorder.nowMs - recorder.quietMs, recorder.nowMs);
     const changes = mayWrite ? await stores.take() : [];
     const after = mayWrite ? await timeline.checkpoint() : before;
     const hasChangedFiles = mayWrite && timeline.filesChanged(before, after).length > 0;
     const [gap] = stores.gapsOf(recorder.trace);
-    tape.push({
-      place: tape.length,
+    exchanges.push({
+      place: exchanges.length,
       endpoint,
       invocation: overHttp(request),
       gap,
@@ -125,10 +125,10 @@ export async function recordTape(
       ...calls,
     });
     before = after;
-    run.onCase(`recording: ${tape.length} requests`, 0, 0);
+    run.onCase(`recording: ${exchanges.length} requests`, 0, 0);
   }, isBusy);
   noteLateFunctions();
-  const named = tape.map((one) => {
+  const named = exchanges.map((one) => {
     const silentMs = polling.silencesMs.get(one.place);
     return {
       ...one,
@@ -146,9 +146,9 @@ const kindOf = (response: string | { readonly status: number }) =>
   typeof response === 'string' || response.status < 400 ? 'request' : 'refusal';
 
 /** A value that was never stored, as in a refused request, is a parameter too where another request has one in its place. */
-function withJoinedNames(tape: readonly Exchange[]): readonly Exchange[] {
+function withJoinedNames(exchanges: readonly Exchange[]): readonly Exchange[] {
   const groups = groupsOf(
-    tape.filter(({ isRead }) => !isRead),
+    exchanges.filter(({ isRead }) => !isRead),
     ({ endpoint }) => endpoint,
   );
   const callsOf = ({ touches, writes }: Exchange): string => `${touches} ${writes}`;
@@ -160,5 +160,5 @@ function withJoinedNames(tape: readonly Exchange[]): readonly Exchange[] {
     for (const others of groups) if (covers(others[0]!.endpoint, name) && isAlike(others)) name = others[0]!.endpoint;
     names.set(own[0]!.endpoint, name);
   }
-  return tape.map((one) => ({ ...one, endpoint: names.get(one.endpoint) ?? one.endpoint }));
+  return exchanges.map((one) => ({ ...one, endpoint: names.get(one.endpoint) ?? one.endpoint }));
 }

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { Point } from '../../instruments/trace/call.ts';
+import type { Call } from '../../instruments/trace/call.ts';
 import { Polling } from './polling.ts';
 
-const writeAt = (ms: number, isOfJob = true) => ({ kind: 'write', isDurable: true, isOfJob, endNs: ms * 1e6 }) as Point;
+const writeAt = (ms: number, isOfJob = true) => ({ kind: 'write', isDurable: true, isOfJob, endNs: ms * 1e6 }) as Call;
 
 function afterWrite(): Polling {
   const polling = new Polling(10_000);

@@ -1,5 +1,5 @@
 import { isJob } from '../../instruments/harness/profile.ts';
-import type { Point } from '../../instruments/trace/call.ts';
+import type { Call } from '../../instruments/trace/call.ts';
 
 /** Follows the reads that a test sends after a write. A job that writes meanwhile is one that the test waits for. */
 export class Polling {
@@ -22,7 +22,7 @@ export class Polling {
   }
 
   /** @param trace the calls since the request before this read */
-  beforeRead(trace: readonly Point[]): void {
+  beforeRead(trace: readonly Call[]): void {
     const write = this.#write;
     for (const { endNs } of trace.filter(isJob)) {
       const endMs = endNs! / 1e6;
@@ -36,7 +36,7 @@ export class Polling {
    * A job may write just while a poll runs, and would make a write endpoint of it. A poll that asks another service may well store
    * the answer itself.
    */
-  callsOfRead(address: string, trace: readonly Point[]): readonly Point[] {
+  callsOfRead(address: string, trace: readonly Call[]): readonly Call[] {
     const isPoll =
       this.#write !== undefined &&
       this.#polled.has(address) &&

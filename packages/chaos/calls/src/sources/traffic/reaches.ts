@@ -19,7 +19,7 @@ export async function reachesIn(
   const { instruments, traffic, paths } = recording;
   const ofCommands: Reach[] = [];
   for (const command of instruments.commands.names.filter((one) => !isSkipped(instruments, one))) {
-    // Its own turn tells the obstacle.
+    // Its own turn tells the reason.
     const work = since.selectsAll ? undefined : await findWork(instruments, command, moments).catch(() => undefined);
     since.note({ kind: 'request', endpoint: titleOfCommand(command) });
     ofCommands.push({

@@ -9,13 +9,13 @@ import { isAmong } from '../../instruments/trace/call.ts';
 import { isStatement, statementOf } from '../../instruments/trace/statement.ts';
 import { IDLE_STORES_EVENT, idleStoresOf, refuseReplays } from '../../instruments/visibility/idle-stores.ts';
 import { Effects } from '../../plan/effects.ts';
-import { type Endpoint, obstacleIn, Traffic } from '../../plan/endpoints.ts';
+import { type Endpoint, Traffic, untestedReasonIn } from '../../plan/endpoints.ts';
 import { Usage } from '../../plan/noise.ts';
 import { type Observed, plannedPath, type Untestable } from '../../plan/observed.ts';
 import { Paths } from '../../plan/paths.ts';
 import { isTimed, type Selection } from '../../plan/selection.ts';
 import { counted, describeObserved } from '../wording.ts';
-import { recordTape } from './exchanges.ts';
+import { recordExchanges } from './exchanges.ts';
 import { TrafficRecorder } from './recorder/record.ts';
 import { samplesOfTraffic } from './samples.ts';
 
@@ -40,15 +40,17 @@ export async function withRecording<Result>(
   try {
     await openStores(instruments);
     const beganMs = recorder.nowMs;
-    const tape = await instruments.outside.record(() => recordTape(instruments, timeline, source, since));
+    const exchanges = await instruments.outside.record(() => recordExchanges(instruments, timeline, source, since));
     const tablesOfJobs = recorder.durableCalls.flatMap(({ isOfJob, writes }) => (isOfJob ? writes : []));
-    const effects = new Effects(tape, {
+    const effects = new Effects(exchanges, {
       hasDatabase: stores.hasDatabase,
       isOfBackground: (table, { isRead, isAtRest }) =>
         recorder.background.writes(table) || ((isRead || !isAtRest) && isAmong(table, tablesOfJobs)),
     });
-    const traffic = new Traffic(tape, (one) => effects.exceedsRead(one));
-    run.tell?.(describeObserved(counted(tape.length, 'request'), recorder.nowMs - beganMs, traffic.endpoints.length));
+    const traffic = new Traffic(exchanges, (one) => effects.exceedsRead(one));
+    run.tell?.(
+      describeObserved(counted(exchanges.length, 'request'), recorder.nowMs - beganMs, traffic.endpoints.length),
+    );
     await timeline.reviewServices(application, run.cluster);
     tellLeftOut();
     if (traffic.endpoints.length + instruments.commands.names.length === 0)
@@ -64,9 +66,9 @@ export async function withRecording<Result>(
 
     listUnknownWebhooks(
       instruments,
-      tape.flatMap(({ endpoint, invocation }) => [endpoint, routeOf(invocation.method, invocation.url)]),
+      exchanges.flatMap(({ endpoint, invocation }) => [endpoint, routeOf(invocation.method, invocation.url)]),
     );
-    const names = [...new Set(tape.map(({ endpoint }) => endpoint))];
+    const names = [...new Set(exchanges.map(({ endpoint }) => endpoint))];
     const known = run.baseline && new KnownTraffic(run.baseline, names, isTimed(selection));
     const only = typeof run.selection === 'object' ? run.selection.only : undefined;
     const { skip } = application.requests.traffic!;
@@ -78,12 +80,12 @@ export async function withRecording<Result>(
         title: endpoint.name,
         planned: { endpoint: endpointOf(endpoint) },
         isSkipped: paths.isSkipped(endpoint.exchanges[0]!),
-        obstacle: obstacleIn(endpoint),
+        untestedReason: untestedReasonIn(endpoint),
       };
     }
     // The calls of jobs count too, since a worker changes the rows of an outbox.
     const usage = new Usage(
-      tape.map(({ endpoint, isRead, calls }) => ({
+      exchanges.map(({ endpoint, isRead, calls }) => ({
         endpoint,
         isRead,
         statements: calls.filter(isStatement).map(statementOf),
@@ -102,7 +104,7 @@ export async function withRecording<Result>(
       queries: traffic.queries,
       foreignKeys: stores.foreignKeys,
       usage,
-      noise: usage.noiseIn(tape),
+      noise: usage.noiseIn(exchanges),
       plannedOf: (path) => ({
         endpoint: endpointOf(path.endpoint),
         path: plannedPath(path, path.writes.length),

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import type { Point } from '../../instruments/trace/call.ts';
+import type { Call } from '../../instruments/trace/call.ts';
 import { MOST_CALLS, Traces } from './traces.ts';
 
 const traceOf = (shape: string, more: object = {}, length = 1) =>
-  Array.from({ length }, () => ({ caller: 'server', dependency: 'db', shape, ...more }) as Point);
+  Array.from({ length }, () => ({ caller: 'server', dependency: 'db', shape, ...more }) as Call);
 
 test('equal traces are kept once, and one that found no rows is kept apart', () => {
   const traces = new Traces();

@@ -1,14 +1,14 @@
 import { createHash } from 'node:crypto';
-import { keyOf, type Point } from '../../instruments/trace/call.ts';
+import { type Call, keyOf } from '../../instruments/trace/call.ts';
 
 export const MOST_CALLS = 50_000;
 
 /** Keeps each distinct trace once. Beyond a bound, the first of its endpoint stands for a new one. */
 export class Traces {
-  readonly #all = new Map<string, readonly Point[]>();
+  readonly #all = new Map<string, readonly Call[]>();
   #calls = 0;
 
-  keep(endpoint: string, trace: readonly Point[]): readonly Point[] {
+  keep(endpoint: string, trace: readonly Call[]): readonly Call[] {
     const key = createHash('sha1')
       .update(trace.map((call) => `${keyOf(call)} ${call.isEmpty}`).join())
       .digest('hex');

@@ -18,13 +18,13 @@ import { type Budget, budgets } from '../../kinds/attempts/budget.ts';
 import { affectedAmong, Filter } from '../../plan/filter.ts';
 import { type Forecast, forecastOfJob, type Preview } from '../../plan/forecast.ts';
 import type { Job } from '../../plan/jobs.ts';
-import { explain, type Obstacle, obstacleOf, Untested } from '../../plan/model/untested.ts';
+import { explain, Untested, type UntestedReason, untestedReasonOf } from '../../plan/model/untested.ts';
 import { partnersIn } from '../../plan/partners.ts';
 import type { Path } from '../../plan/paths.ts';
 import { type Plan, planOf } from '../../plan/plan.ts';
 import { type Offer, Planner } from '../../plan/planner.ts';
 import { NO_CASE, previewOf } from '../../plan/preview.ts';
-import type { Meeting } from '../../plan/request-pairs.ts';
+import type { RequestPair } from '../../plan/request-pairs.ts';
 import type { Selection } from '../../plan/selection.ts';
 import { describeCommands } from '../commands/describe.ts';
 import { momentsOfTraffic } from '../commands/moments.ts';
@@ -38,7 +38,7 @@ const LEAST_WRITTEN_BACK = 3;
 /** After so many paths in a row that no restart has helped, the others get none. */
 const MOST_VAIN_RESTARTS = 3;
 /** The memory of a server may be behind these. */
-const ofMemory: readonly Obstacle['cause'][] = [
+const ofMemory: readonly UntestedReason['cause'][] = [
   'status-differs',
   'rows-differ',
   'written-back',
@@ -95,12 +95,12 @@ export const previewTraffic = (instruments: Instruments, selection: Selection): 
     const { lines, cases } = previewOf(recording, plan, {
       source: 'traffic',
       forecastOf: forecaster(recording, selection, planner),
-      whyUntested: (obstacle) => explain(obstacle).why,
+      whyUntested: (untestedReason) => explain(untestedReason).why,
       others: await describeCommands(instruments, moments, planner, selection.suites),
       remarks: recording.timeline.leftOut.map(({ what, why }) => `Left out: ${what}: ${why}`),
     });
     if (cases > 0 || plan.rows.some(({ cause }) => cause === 'not-selected')) return { lines };
-    const hasOnlyErrors = recording.traffic.tape.every(
+    const hasOnlyErrors = recording.traffic.exchanges.every(
       ({ response }) => typeof response !== 'string' && response.status >= 500,
     );
     return { lines, problem: hasOnlyErrors ? ONLY_ERRORS : NO_CASE };
@@ -126,7 +126,7 @@ class TrafficSource implements Source {
   readonly #commands: CommandSubjects;
   readonly #writtenBack: Untested[] = [];
   /** The paths whose controls have failed, each with the cause. */
-  readonly #remembered = new Map<Path, Obstacle['cause']>();
+  readonly #remembered = new Map<Path, UntestedReason['cause']>();
   /** Whether each partner replays that gets no cases of its own in this run. */
   readonly #replays = new Map<Path, boolean>();
 
@@ -216,7 +216,7 @@ class TrafficSource implements Source {
         return subject;
       } catch (thrown) {
         run.signal.throwIfAborted();
-        if (!mayStayUntested(obstacleOf(thrown))) throw thrown;
+        if (!mayStayUntested(untestedReasonOf(thrown))) throw thrown;
       }
     }
     return undefined;
@@ -235,7 +235,7 @@ class TrafficSource implements Source {
         this.#replays.set(path, true);
       } catch (thrown) {
         instruments.run.signal.throwIfAborted();
-        if (!mayStayUntested(obstacleOf(thrown))) throw thrown;
+        if (!mayStayUntested(untestedReasonOf(thrown))) throw thrown;
         this.#replays.set(path, false);
       }
     }
@@ -247,14 +247,14 @@ class TrafficSource implements Source {
     path: Path,
     pairings = partnersIn(this.#recording, [path], this.#stages.filter).pairings,
   ): Subject {
-    const mayRace = ({ first, second }: Meeting): boolean =>
+    const mayRace = ({ first, second }: RequestPair): boolean =>
       [first, second]
         .map(this.#recording.paths.nearestTo)
         .every(
           (one) => one === undefined || one === path || (this.#replays.get(one) ?? this.coverage.mayRace(one.title)),
         );
-    const meetings = pairings.map(({ alternatives }) => alternatives.filter(mayRace));
-    return { ...subjects.of(path.sample, meetings), hasTimer: (timer) => this.#pathOf(timer) === path };
+    const requestPairs = pairings.map(({ alternatives }) => alternatives.filter(mayRace));
+    return { ...subjects.of(path.sample, requestPairs), hasTimer: (timer) => this.#pathOf(timer) === path };
   }
 
   /** Records the endpoints of the baseline file that the traffic has not reached. */
@@ -288,8 +288,8 @@ class TrafficSource implements Source {
       if (this.#writtenBack.length >= Math.max(LEAST_WRITTEN_BACK, tested + 1)) throw this.#writtenBack[0];
       await subject.verify?.();
     } catch (thrown) {
-      if (thrown instanceof Untested && thrown.obstacle.cause === 'written-back') this.#writtenBack.push(thrown);
-      const { cause } = obstacleOf(thrown);
+      if (thrown instanceof Untested && thrown.untestedReason.cause === 'written-back') this.#writtenBack.push(thrown);
+      const { cause } = untestedReasonOf(thrown);
       if (ofMemory.includes(cause)) this.#remembered.set(path, cause);
       throw thrown;
     }

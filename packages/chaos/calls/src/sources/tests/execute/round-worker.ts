@@ -1,8 +1,8 @@
 import type { DataCopy } from '@qflow/core';
 import { unnamedIn } from '@qflow/systems';
 import type { Subject } from '../../../cases/subject.ts';
-import type { Obstacle } from '../../../plan/model/untested.ts';
-import type { Observation, Outcome, Probe } from '../observation.ts';
+import type { UntestedReason } from '../../../plan/model/untested.ts';
+import type { Observation, Outcome, Replay } from '../observation.ts';
 import { outcomeOf } from '../observe/observer.ts';
 import type { Given } from '../worker/command.ts';
 import type { Confinement } from '../worker/confinement.ts';
@@ -12,33 +12,33 @@ import { Pauses } from '../worker/pauses.ts';
 import { openCheckpoints } from '../worker/stores.ts';
 import { type Announced, endpointOf, type Follower, TestRun } from '../worker/test-run.ts';
 import {
-  declinedObstacle,
   failedBehindLandlock,
-  failedCommandObstacle,
-  missedObstacle,
-  refusedDialObstacle,
+  reasonAfterDecline,
+  reasonAfterFailedCommand,
+  reasonAfterMiss,
+  reasonAfterRefusedDial,
   refusedDialPart,
 } from '../worker/wording.ts';
 import type { Worker } from '../worker/worker.ts';
-import type { Visit } from './pause-plan.ts';
+import type { PausePlan } from './pause-plan.ts';
 import type { SharedFiles } from './shared-files.ts';
 
 /** The knowledge that all workers of one round share. */
 export interface Round {
-  /** The visits that a worker has taken. */
-  readonly taken: Set<Visit>;
+  /** The pause plans that a worker has taken. */
+  readonly taken: Set<PausePlan>;
   /** The names of the observed tests, in their order. */
   readonly names: readonly string[];
   readonly files: SharedFiles;
   readonly confinement: Confinement;
-  /** By the key of a stop: the obstacle that holds unless a later round gets further. */
-  readonly doubts: Map<string, Obstacle>;
+  /** By the key of a stop: the reason that holds unless a later round gets further. */
+  readonly doubts: Map<string, UntestedReason>;
   isSkipped(endpoint: string): boolean;
   isLate(): boolean;
   /** Takes a replay that matches its observation, and gives the subjects that are due in this pause. */
-  onProbe(probe: Probe, pauses: Pauses, worker: Worker): AsyncIterable<Subject>;
+  onReplay(replay: Replay, pauses: Pauses, worker: Worker): AsyncIterable<Subject>;
   /** For a request that no further run will make testable. */
-  onObstacle(observation: Observation, obstacle: Obstacle): void;
+  onUntested(observation: Observation, untestedReason: UntestedReason): void;
   /** Whether a replay without the observed writes stands all the same, since no further way to run its test would help. */
   takesWithoutWrites(observation: Observation): boolean;
 }
@@ -46,31 +46,31 @@ export interface Round {
 const matches = (one: Outcome, { status, reportsError = one.reportsError }: Outcome): boolean =>
   one.status === status && (one.reportsError ?? reportsError) === reportsError;
 
-/** The place of the stop at which the cases of a visit run. */
-const endOf = ({ stops }: Visit): number => stops.at(-1)!.order;
+/** The place of the stop at which the cases of a pause plan run. */
+const endOf = ({ stops }: PausePlan): number => stops.at(-1)!.order;
 
 const describe = ({ status, reportsError }: Outcome): string => `${status}${reportsError ? ' with errors' : ''}`;
 
 /** The reason why a replay cannot stand for the test's own request. A response that never ends is judged later. */
-function differenceOf({ outcome }: Observation, { response }: Probe, error: string): Obstacle | undefined {
+function differenceOf({ outcome }: Observation, { response }: Replay, error: string): UntestedReason | undefined {
   if (outcome === undefined || (typeof response === 'string' && response !== 'broken')) return undefined;
   if (response !== 'broken' && matches(outcome, response)) return undefined;
   const replayed = response === 'broken' ? 'no response' : describe(response);
   return { cause: 'replay-differs', own: describe(outcome), replayed, error };
 }
 
-/** Runs the tests of one worker once, and pauses them at the stops of its visits. */
-export class Visitor implements Follower {
-  /** The keys of the stops that need no further visit for their own sake. */
+/** Runs the tests of one worker once, and pauses them at the stops of its pause plans. */
+export class RoundWorker implements Follower {
+  /** The keys of the stops that need no further pause plan for their own sake. */
   readonly reached = new Set<string>();
-  /** The visits that this worker has taken. */
-  readonly own = new Set<Visit>();
+  /** The pause plans that this worker has taken. */
+  readonly own = new Set<PausePlan>();
   readonly #worker: Worker;
   readonly #round: Round;
-  readonly #visits = new Map<string, Visit[]>();
+  readonly #pausePlans = new Map<string, PausePlan[]>();
   readonly #stops = new Map<string, Observation>();
   /** Replays that differ from their observation. The test's own response tells whether the replay or the test is to blame. */
-  readonly #suspects = new Map<string, Obstacle>();
+  readonly #suspects = new Map<string, UntestedReason>();
   /** The stop of the first pause. */
   #firstPause: Observation | undefined;
   #hasRunCases = false;
@@ -83,13 +83,13 @@ export class Visitor implements Follower {
   #pauses: Pauses | undefined;
   #command: TestRun | undefined;
 
-  constructor(worker: Worker, round: Round, visits: readonly Visit[]) {
+  constructor(worker: Worker, round: Round, pausePlans: readonly PausePlan[]) {
     this.#worker = worker;
     this.#round = round;
-    for (const visit of visits)
-      for (const stop of visit.stops) {
+    for (const pausePlan of pausePlans)
+      for (const stop of pausePlan.stops) {
         this.#stops.set(stop.key, stop);
-        this.#visits.set(stop.key, [...(this.#visits.get(stop.key) ?? []), visit]);
+        this.#pausePlans.set(stop.key, [...(this.#pausePlans.get(stop.key) ?? []), pausePlan]);
       }
   }
 
@@ -116,7 +116,7 @@ export class Visitor implements Follower {
         if (this.isLate()) return;
         const onOpenTransaction = () => this.onDeclined(announced, { cause: 'transaction' });
         try {
-          yield* pauses.during(() => this.#visit(announced, pauses), onOpenTransaction);
+          yield* pauses.during(() => this.#pausePlan(announced, pauses), onOpenTransaction);
         } finally {
           // The end of the test process is only its consequence.
           command.throwIfStopped();
@@ -135,12 +135,13 @@ export class Visitor implements Follower {
   }
 
   /** The likely reason why its tests have missed a stop. */
-  get whyMissed(): Obstacle {
+  get whyMissed(): UntestedReason {
     const { exit, lateRefusal } = this.#command ?? {};
-    if (this.#refusedDial !== undefined && lateRefusal === undefined) return refusedDialObstacle(this.#refusedDial);
-    if (this.#round.confinement.sandbox && this.#begun === 0 && exit?.code) return failedCommandObstacle(exit.summary);
+    if (this.#refusedDial !== undefined && lateRefusal === undefined) return reasonAfterRefusedDial(this.#refusedDial);
+    if (this.#round.confinement.sandbox && this.#begun === 0 && exit?.code)
+      return reasonAfterFailedCommand(exit.summary);
     if (this.#round.confinement.closedPorts && this.#error && !lateRefusal) return failedBehindLandlock(this.#error);
-    return missedObstacle(lateRefusal);
+    return reasonAfterMiss(lateRefusal);
   }
 
   nameOf(test: string): string {
@@ -157,25 +158,27 @@ export class Visitor implements Follower {
     this.#pauses!.note(announced, isSkipped);
     if (stop === undefined || this.isLate()) return false;
     if (stop.hasRoute && announced.route !== undefined && endpointOf(announced) !== stop.endpoint) return false;
-    const visits = this.#visits.get(stop.key)!.filter((visit) => this.own.has(visit) || !taken.has(visit));
-    for (const visit of visits.toSorted((one, other) => endOf(one) - endOf(other))) {
-      // While this worker runs the cases of an earlier visit, another one may take this visit.
+    const pausePlans = this.#pausePlans
+      .get(stop.key)!
+      .filter((pausePlan) => this.own.has(pausePlan) || !taken.has(pausePlan));
+    for (const pausePlan of pausePlans.toSorted((one, other) => endOf(one) - endOf(other))) {
+      // While this worker runs the cases of an earlier pause plan, another one may take this pause plan.
       const isBusy = [...this.own].some((one) => endOf(one) >= stop.order);
-      if (isBusy && endOf(visit) > stop.order) continue;
-      taken.add(visit);
-      this.own.add(visit);
+      if (isBusy && endOf(pausePlan) > stop.order) continue;
+      taken.add(pausePlan);
+      this.own.add(pausePlan);
     }
-    return visits.length > 0;
+    return pausePlans.length > 0;
   }
 
   onResponse({ key }: Announced, response: Message<'response'>): void {
-    const obstacle = this.#suspects.get(key);
-    if (obstacle !== undefined && matches(this.#stops.get(key)!.outcome!, outcomeOf(response)))
-      this.#giveUp(key, obstacle);
+    const untestedReason = this.#suspects.get(key);
+    if (untestedReason !== undefined && matches(this.#stops.get(key)!.outcome!, outcomeOf(response)))
+      this.#giveUp(key, untestedReason);
   }
 
   onDeclined({ key }: Announced, message: Message<'decline'>): void {
-    this.#giveUp(key, declinedObstacle(message));
+    this.#giveUp(key, reasonAfterDecline(message));
   }
 
   dial({ target, isOfContainers }: Message<'dial'>) {
@@ -206,36 +209,37 @@ export class Visitor implements Follower {
     for (const { host, port } of await unnamedIn(application, run.cluster)) this.#refuses(`${host}:${port ?? 443}`);
   }
 
-  #giveUp(key: string, obstacle: Obstacle): void {
+  #giveUp(key: string, untestedReason: UntestedReason): void {
     this.reached.add(key);
-    this.#round.onObstacle(this.#stops.get(key)!, obstacle);
+    this.#round.onUntested(this.#stops.get(key)!, untestedReason);
   }
 
-  async *#visit(announced: Announced, pauses: Pauses): AsyncIterable<Subject> {
+  async *#pausePlan(announced: Announced, pauses: Pauses): AsyncIterable<Subject> {
     const stop = this.#stops.get(announced.key)!;
     this.#firstPause ??= stop;
-    const first = await pauses.probe(announced);
+    const first = await pauses.replay(announced);
     // A pool may also have handed out a connection that an earlier case has cut.
-    const isSecondNeeded = differenceOf(stop, first.probe, '') !== undefined && first.probe.obstacle === undefined;
-    const { probe, said } = isSecondNeeded ? await pauses.probe(announced, true) : first;
-    if (stop.hasRoute && probe.route !== undefined && probe.endpoint !== stop.endpoint) return;
+    const isSecondNeeded =
+      differenceOf(stop, first.replay, '') !== undefined && first.replay.untestedReason === undefined;
+    const { replay, said } = isSecondNeeded ? await pauses.replay(announced, true) : first;
+    if (stop.hasRoute && replay.route !== undefined && replay.endpoint !== stop.endpoint) return;
 
-    const difference = differenceOf(stop, probe, said);
+    const difference = differenceOf(stop, replay, said);
     if (difference !== undefined) {
       // Earlier cases may have damaged the memory of Node.js, so a new process gets the last word.
-      if (!announced.forks && this.#hasRunCases) this.#round.doubts.set(stop.key, probe.obstacle ?? difference);
-      else if (probe.obstacle !== undefined) this.#giveUp(stop.key, probe.obstacle);
+      if (!announced.forks && this.#hasRunCases) this.#round.doubts.set(stop.key, replay.untestedReason ?? difference);
+      else if (replay.untestedReason !== undefined) this.#giveUp(stop.key, replay.untestedReason);
       else this.#suspects.set(stop.key, difference);
       return;
     }
-    const lacksWrites = !stop.isRead && stop.statements.summary !== '' && probe.writes.length + probe.commits === 0;
-    if (lacksWrites && probe.obstacle === undefined && !this.#round.takesWithoutWrites(stop)) return;
+    const lacksWrites = !stop.isRead && stop.statements.summary !== '' && replay.writes.length + replay.commits === 0;
+    if (lacksWrites && replay.untestedReason === undefined && !this.#round.takesWithoutWrites(stop)) return;
 
     // Without a route, a random part of the address may give each run another name.
-    const named = { ...probe, endpoint: stop.endpoint };
+    const named = { ...replay, endpoint: stop.endpoint };
     this.reached.add(stop.key);
     pauses.keep(named);
-    for await (const subject of this.#round.onProbe(named, pauses, this.#worker)) {
+    for await (const subject of this.#round.onReplay(named, pauses, this.#worker)) {
       this.#hasRunCases = true;
       yield subject;
     }

@@ -5,7 +5,7 @@ import type { Schedule } from '../../../engine/schedule.ts';
 import type { Source } from '../../../engine/source.ts';
 import { budgets } from '../../../kinds/attempts/budget.ts';
 import type { Suite } from '../../../kinds/kind.ts';
-import type { Obstacle } from '../../../plan/model/untested.ts';
+import type { UntestedReason } from '../../../plan/model/untested.ts';
 import type { Offer } from '../../../plan/planner.ts';
 import type { Observation } from '../observation.ts';
 import type { ObservedTests } from '../observe/tests.ts';
@@ -13,13 +13,13 @@ import type { Given } from '../worker/command.ts';
 import type { Confinement } from '../worker/confinement.ts';
 import type { Worker } from '../worker/worker.ts';
 import { Attempts, type Way } from './attempts.ts';
-import { deal, type Visit } from './pause-plan.ts';
+import { deal, type PausePlan } from './pause-plan.ts';
 import type { Pool } from './pool.ts';
-import { type Round, Visitor } from './round-worker.ts';
+import { type Round, RoundWorker } from './round-worker.ts';
 import { SharedFiles } from './shared-files.ts';
 
 /** A further worker has to start the command, which fewer replays than these do not repay. */
-const PROBES_OF_WORKER = 8;
+const REPLAYS_OF_WORKER = 8;
 
 const IN_TESTS = 'the application runs inside its tests';
 
@@ -35,28 +35,28 @@ export const offerOfTests = (forks: boolean): Offer => ({
 });
 
 /** The work that rounds get done. */
-export interface Work extends Pick<Round, 'isSkipped' | 'isLate' | 'onProbe' | 'onObstacle'> {
+export interface Work extends Pick<Round, 'isSkipped' | 'isLate' | 'onReplay' | 'onUntested'> {
   readonly schedule: Schedule;
   readonly suites: readonly Suite[];
-  /** The visits that are still due. */
-  visits(): readonly Visit[];
-  /** Lets the next visit to this test leave out the stops that this one has reached. False: it cannot. */
-  shorten(visit: Visit): boolean;
+  /** The pause plans that are still due. */
+  pausePlans(): readonly PausePlan[];
+  /** Lets the next pause plan to this test leave out the stops that this one has reached. False: it cannot. */
+  shorten(pausePlan: PausePlan): boolean;
   /** Whether a request is worth a run of the whole command. */
   isIndispensable(observation: Observation): boolean;
 }
 
-/** Runs the chosen tests on the workers, again and again, until each visit has been made or given up. */
+/** Runs the chosen tests on the workers, again and again, until each pause plan has been made or given up. */
 export class Rounds {
   readonly #pool: Pool;
   readonly #observed: ObservedTests;
   readonly #given: Given;
   readonly #attempts: Attempts;
   readonly #tell: (line: string) => void;
-  readonly #doubts = new Map<string, Obstacle>();
+  readonly #doubts = new Map<string, UntestedReason>();
   readonly #confinement: Confinement;
   /** Where pauses break the later tests of a process, a command with fewer tests wastes less. */
-  #mostVisits = Number.POSITIVE_INFINITY;
+  #mostPausePlans = Number.POSITIVE_INFINITY;
 
   constructor(
     pool: Pool,
@@ -73,24 +73,28 @@ export class Rounds {
     this.#confinement = confinement;
   }
 
-  /** @param hasCases otherwise the visits only make replays */
+  /** @param hasCases otherwise the pause plans only make replays */
   async run(work: Work, hasCases: boolean): Promise<void> {
-    for (let due = work.visits(); due.length > 0 && !work.isLate(); due = work.visits()) {
+    for (let due = work.pausePlans(); due.length > 0 && !work.isLate(); due = work.pausePlans()) {
       const way = this.#attempts.firstWayOf(due.map(({ carrier }) => carrier));
-      const visits = due.filter(({ carrier }) => this.#attempts.wayOf(carrier) === way).slice(0, this.#mostVisits);
-      const stops = visits.flatMap((visit) => visit.stops).length;
+      const pausePlans = due
+        .filter(({ carrier }) => this.#attempts.wayOf(carrier) === way)
+        .slice(0, this.#mostPausePlans);
+      const stops = pausePlans.flatMap((pausePlan) => pausePlan.stops).length;
       // Replays never wait, so they gain nothing from more workers than cores.
-      const useful = hasCases ? visits.length : Math.min(availableParallelism(), Math.ceil(stops / PROBES_OF_WORKER));
+      const useful = hasCases
+        ? pausePlans.length
+        : Math.min(availableParallelism(), Math.ceil(stops / REPLAYS_OF_WORKER));
       const workers = await this.#pool.take(way.isParallel ? useful : 1);
-      const shares = deal(visits, workers.length, hasCases);
+      const shares = deal(pausePlans, workers.length, hasCases);
       work.schedule.progress.workers = shares.length;
 
       const round = this.#roundOf(work);
-      const visitors = shares.map((share, place) => new Visitor(workers[place]!, round, share));
+      const roundWorkers = shares.map((share, place) => new RoundWorker(workers[place]!, round, share));
       await allOrFirstError(workers.slice(0, shares.length), (worker, place) =>
-        this.#runOn(worker, visitors[place]!, shares[place]!, way, work),
+        this.#runOn(worker, roundWorkers[place]!, shares[place]!, way, work),
       );
-      if (!round.isLate() && !workers.some(({ isRetired }) => isRetired)) this.#review(shares, visitors, way, work);
+      if (!round.isLate() && !workers.some(({ isRetired }) => isRetired)) this.#review(shares, roundWorkers, way, work);
     }
   }
 
@@ -109,13 +113,19 @@ export class Rounds {
       confinement: this.#confinement,
       doubts: this.#doubts,
       isLate: work.isLate,
-      onProbe: work.onProbe,
-      onObstacle: work.onObstacle,
+      onReplay: work.onReplay,
+      onUntested: work.onUntested,
       takesWithoutWrites: ({ carrier }) => !this.#attempts.mayGetPredecessors(carrier),
     };
   }
 
-  async #runOn(worker: Worker, visitor: Visitor, share: readonly Visit[], way: Way, { schedule, suites }: Work) {
+  async #runOn(
+    worker: Worker,
+    roundWorker: RoundWorker,
+    share: readonly PausePlan[],
+    way: Way,
+    { schedule, suites }: Work,
+  ) {
     const carriers = share.map(({ carrier }) => carrier);
     const chosen = this.#attempts.chosenFor(carriers, way.company);
     // The last way repeats all conditions of the observed run.
@@ -131,45 +141,45 @@ export class Rounds {
       coverage,
       deadline,
       ledger,
-      subjects: (): AsyncIterable<Subject> => visitor.subjects({ ...this.#given, chosen }, copy),
+      subjects: (): AsyncIterable<Subject> => roundWorker.subjects({ ...this.#given, chosen }, copy),
     };
     await this.#pool.whileBusy(worker, () => runSource(worker.instruments, source, suites));
   }
 
   /** Decides how each test that has missed a stop runs next. */
-  #review(shares: readonly (readonly Visit[])[], visitors: readonly Visitor[], way: Way, work: Work): void {
-    const isReached = ({ key }: Observation): boolean => visitors.some(({ reached }) => reached.has(key));
-    const advanced = new Map<Visit['carrier'], boolean>();
+  #review(shares: readonly (readonly PausePlan[])[], roundWorkers: readonly RoundWorker[], way: Way, work: Work): void {
+    const isReached = ({ key }: Observation): boolean => roundWorkers.some(({ reached }) => reached.has(key));
+    const advanced = new Map<PausePlan['carrier'], boolean>();
     let made = 0;
     let hasDisturbed = false;
-    for (const visit of new Set(shares.flat())) {
-      const offered = visitors.filter((_, place) => shares[place]!.includes(visit));
-      const candidates = offered.some(({ own }) => own.has(visit))
-        ? offered.filter(({ own }) => own.has(visit))
+    for (const pausePlan of new Set(shares.flat())) {
+      const offered = roundWorkers.filter((_, place) => shares[place]!.includes(pausePlan));
+      const candidates = offered.some(({ own }) => own.has(pausePlan))
+        ? offered.filter(({ own }) => own.has(pausePlan))
         : offered;
-      const missed = visit.stops.filter((stop) => !isReached(stop));
+      const missed = pausePlan.stops.filter((stop) => !isReached(stop));
       if (missed.length === 0) {
         made += 1;
         if (!way.isParallel && way.company !== 'all' && this.#confinement.sandbox === undefined)
           this.useOneWorker('some tests pass alone, and fail beside another worker');
         continue;
       }
-      const visitor = candidates.find((one) => !one.hasPausedBefore(visit.stops[0]!));
+      const roundWorker = candidates.find((one) => !one.hasPausedBefore(pausePlan.stops[0]!));
       // A new process takes the place of one that pauses may have damaged.
-      if (visitor === undefined) {
+      if (roundWorker === undefined) {
         hasDisturbed = true;
         continue;
       }
-      // The visit's own first pause may be to blame, so the next one does without it.
-      if (visitor.hasPausedBefore(missed[0]!) && work.shorten(visit)) continue;
-      if (!advanced.has(visit.carrier)) {
+      // The pause plan's own first pause may be to blame, so the next one does without it.
+      if (roundWorker.hasPausedBefore(missed[0]!) && work.shorten(pausePlan)) continue;
+      if (!advanced.has(pausePlan.carrier)) {
         const mayRunAll = missed.some(work.isIndispensable);
-        advanced.set(visit.carrier, this.#attempts.advance(visit.carrier, shares.length === 1, mayRunAll));
+        advanced.set(pausePlan.carrier, this.#attempts.advance(pausePlan.carrier, shares.length === 1, mayRunAll));
       }
-      if (!advanced.get(visit.carrier))
-        for (const stop of missed) work.onObstacle(stop, this.#doubts.get(stop.key) ?? visitor.whyMissed);
+      if (!advanced.get(pausePlan.carrier))
+        for (const stop of missed) work.onUntested(stop, this.#doubts.get(stop.key) ?? roundWorker.whyMissed);
     }
-    this.#mostVisits = hasDisturbed ? Math.max(shares.length, 2 * made) : 2 * this.#mostVisits;
+    this.#mostPausePlans = hasDisturbed ? Math.max(shares.length, 2 * made) : 2 * this.#mostPausePlans;
   }
 }
 

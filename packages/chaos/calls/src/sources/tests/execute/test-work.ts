@@ -8,16 +8,16 @@ import type { Filter } from '../../../plan/filter.ts';
 import { forecastOfJob } from '../../../plan/forecast.ts';
 import type { Job } from '../../../plan/jobs.ts';
 import type { Exchange } from '../../../plan/model/exchange.ts';
-import type { Obstacle } from '../../../plan/model/untested.ts';
+import type { UntestedReason } from '../../../plan/model/untested.ts';
 import { type Plan, planOf } from '../../../plan/plan.ts';
 import { Planner } from '../../../plan/planner.ts';
 import type { Selection } from '../../../plan/selection.ts';
-import type { Observation, Probe } from '../observation.ts';
+import type { Observation, Replay } from '../observation.ts';
 import type { ObservedInTests, TestRequests } from '../plan/test-requests.ts';
 import type { Pauses } from '../worker/pauses.ts';
 import { explainInTests } from '../worker/wording.ts';
 import type { Worker } from '../worker/worker.ts';
-import { type Visit, visitOf } from './pause-plan.ts';
+import { type PausePlan, pausePlanOf } from './pause-plan.ts';
 import { offerOfTests, type Work } from './rounds.ts';
 
 /** A request may take another path in each run. After so many pauses without a job, it gets no more. */
@@ -32,9 +32,9 @@ export class TestWork implements Work {
   readonly #instruments: Instruments;
   readonly #requests: TestRequests;
   readonly #filter: Filter;
-  readonly #replays = { probes: new Map<string, Probe>(), obstacles: new Map<string, Obstacle>() };
-  /** The requests with a probe that a later visit could not use, each with the reason. */
-  readonly #lost = new Map<string, Obstacle | undefined>();
+  readonly #replayLog = { replays: new Map<string, Replay>(), untestedReasons: new Map<string, UntestedReason>() };
+  /** The requests with a replay that a later pause plan could not use, each with the reason. */
+  readonly #lost = new Map<string, UntestedReason | undefined>();
   /** The stops whose pause has kept their test from a later one. */
   readonly #disturbing = new Set<string>();
   readonly #vainPauses = new Map<string, number>();
@@ -57,7 +57,7 @@ export class TestWork implements Work {
 
   get planned() {
     if (this.#planned === undefined) {
-      const observed = this.#requests.observedWith(this.#replays, [...this.#foreignKeys.values()]);
+      const observed = this.#requests.observedWith(this.#replayLog, [...this.#foreignKeys.values()]);
       this.#planned = { observed, plan: planOf(observed, this.#filter) };
     }
     return this.#planned;
@@ -75,8 +75,8 @@ export class TestWork implements Work {
     );
   }
 
-  /** The reason why the requests of a path have had no visit with cases. */
-  whyLost(writes: readonly Exchange[]): Obstacle | undefined {
+  /** The reason why the requests of a path have had no pause plan with cases. */
+  whyLost(writes: readonly Exchange[]): UntestedReason | undefined {
     return writes.map(({ key }) => this.#lost.get(key!)).find(Boolean);
   }
 
@@ -86,56 +86,58 @@ export class TestWork implements Work {
 
   readonly isIndispensable = (observation: Observation): boolean =>
     !observation.isGuessed &&
-    (this.#requests.isIndispensable(observation, this.#replays) ||
+    (this.#requests.isIndispensable(observation, this.#replayLog) ||
       (this.hasCases &&
         this.#dueJobs().some(({ sample, hasOwnCases }) => hasOwnCases && sample.key === observation.key)));
 
-  visits(): readonly Visit[] {
+  pausePlans(): readonly PausePlan[] {
     const { coverage, ledger } = this.schedule;
     if (this.#filter.only !== undefined && ledger.hasRunCase) return [];
     const untested = this.hasCases
       ? this.planned.plan.paths.filter(({ title }) => coverage.outcomeOf(title) === 'untested')
       : [];
-    const ofProbes = groupsOf(this.#requests.toProbe(this.#replays, untested), ({ carrier = '' }) => carrier);
+    const ofReplays = groupsOf(this.#requests.dueReplays(this.#replayLog, untested), ({ carrier = '' }) => carrier);
     const ofJobs = this.hasCases ? this.#dueJobs().map((job) => this.#stopsOf(job)) : [];
-    return [...ofProbes, ...ofJobs].map(visitOf);
+    return [...ofReplays, ...ofJobs].map(pausePlanOf);
   }
 
-  shorten({ stops }: Visit): boolean {
-    const earlier = stops.slice(0, -1).filter(({ key }) => this.#replays.probes.has(key) && !this.#disturbing.has(key));
+  shorten({ stops }: PausePlan): boolean {
+    const earlier = stops
+      .slice(0, -1)
+      .filter(({ key }) => this.#replayLog.replays.has(key) && !this.#disturbing.has(key));
     for (const { key } of earlier) this.#disturbing.add(key);
     return earlier.length > 0;
   }
 
-  readonly onObstacle = ({ key }: Observation, obstacle: Obstacle): void => {
-    if (this.#replays.probes.has(key)) return void this.#lost.set(key, obstacle);
-    this.#replays.obstacles.set(key, obstacle);
+  readonly onUntested = ({ key }: Observation, untestedReason: UntestedReason): void => {
+    if (this.#replayLog.replays.has(key)) return void this.#lost.set(key, untestedReason);
+    this.#replayLog.untestedReasons.set(key, untestedReason);
     this.#planned = undefined;
   };
 
-  readonly onProbe = (probe: Probe, pauses: Pauses, worker: Worker): AsyncIterable<Subject> =>
-    this.#visit(probe, pauses, worker);
+  readonly onReplay = (replay: Replay, pauses: Pauses, worker: Worker): AsyncIterable<Subject> =>
+    this.#pausePlan(replay, pauses, worker);
 
-  async *#visit(probe: Probe, pauses: Pauses, { instruments: { stores, run } }: Worker): AsyncIterable<Subject> {
-    const { probes } = this.#replays;
-    if (probe.effect !== undefined)
+  async *#pausePlan(replay: Replay, pauses: Pauses, { instruments: { stores, run } }: Worker): AsyncIterable<Subject> {
+    const { replays } = this.#replayLog;
+    if (replay.effect !== undefined)
       for (const key of stores.foreignKeys) this.#foreignKeys.set(JSON.stringify(key), key);
-    if (!probes.has(probe.key) || probes.get(probe.key)!.effect !== probe.effect) {
-      probes.set(probe.key, probe);
+    if (!replays.has(replay.key) || replays.get(replay.key)!.effect !== replay.effect) {
+      replays.set(replay.key, replay);
       this.#planned = undefined;
     }
-    if (!this.hasCases) return run.onCase(`planning: ${probes.size} requests replayed`, 0, 0);
+    if (!this.hasCases) return run.onCase(`planning: ${replays.size} requests replayed`, 0, 0);
 
     let hasRun = false;
-    const next = () => this.#dueJobs().flatMap((job) => this.#runnableIn(job, probe, pauses) ?? [])[0];
+    const next = () => this.#dueJobs().flatMap((job) => this.#runnableIn(job, replay, pauses) ?? [])[0];
     for (let job = next(); job !== undefined && !this.isLate(); job = next()) {
       hasRun = true;
       yield* this.#run(job, pauses);
     }
-    const count = hasRun ? 0 : (this.#vainPauses.get(probe.key) ?? 0) + 1;
-    this.#vainPauses.set(probe.key, count);
-    if (count >= MOST_VAIN_PAUSES && this.#dueJobs().some(({ at }) => at.key === probe.key))
-      this.#lost.set(probe.key, undefined);
+    const count = hasRun ? 0 : (this.#vainPauses.get(replay.key) ?? 0) + 1;
+    this.#vainPauses.set(replay.key, count);
+    if (count >= MOST_VAIN_PAUSES && this.#dueJobs().some(({ at }) => at.key === replay.key))
+      this.#lost.set(replay.key, undefined);
   }
 
   #run(job: Job, pauses: Pauses): AsyncIterable<Subject> {
@@ -158,14 +160,14 @@ export class TestWork implements Work {
     this.schedule.list(plan.rows.filter(({ path }) => path !== undefined));
     const isReachable = ({ key }: Exchange): boolean => !this.#lost.has(key!) && !this.#disturbing.has(key!);
     const pairings = plan.pairings.filter(({ alternatives }) => alternatives.some(({ first }) => isReachable(first)));
-    this.schedule.progress.unplanned = this.#requests.countUnplanned(this.#replays);
+    this.schedule.progress.unplanned = this.#requests.countUnplanned(this.#replayLog);
     const jobs = this.schedule.due({ ...plan, pairings });
-    return jobs.filter(({ path }) => !this.#requests.awaitsKnownTest(path, this.#replays));
+    return jobs.filter(({ path }) => !this.#requests.awaitsKnownTest(path, this.#replayLog));
   }
 
   /** The part of a job that can run in the present pause. */
-  #runnableIn(job: Job, probe: Probe, pauses: Pauses): Job | undefined {
-    if (job.at.key !== probe.key || !pauses.has(job.sample)) return undefined;
+  #runnableIn(job: Job, replay: Replay, pauses: Pauses): Job | undefined {
+    if (job.at.key !== replay.key || !pauses.has(job.sample)) return undefined;
     const pairings = job.pairings.filter(({ alternatives }) => alternatives.some(({ first }) => pauses.has(first)));
     return job.hasOwnCases || pairings.length + job.borrowings.length > 0 ? { ...job, pairings } : undefined;
   }
@@ -174,7 +176,7 @@ export class TestWork implements Work {
   #stopsOf({ sample, at, pairings, hasOwnCases }: Job): readonly Observation[] {
     const observationOf = ({ key }: Exchange): Observation => this.#requests.at(key!)!;
     const last = observationOf(at);
-    const earlier = [...this.#replays.probes.values()]
+    const earlier = [...this.#replayLog.replays.values()]
       .map(observationOf)
       .filter(({ test, order }) => test === last.test && order < last.order);
     const others = [

@@ -10,7 +10,7 @@ import { jsonIn } from '../../../instruments/http/message.ts';
 import type { Statement } from '../../../instruments/trace/statement.ts';
 import { isQuery } from '../../../plan/model/endpoint-names.ts';
 import { fieldsOf, lacksResponse, steadyInputOf } from '../../../plan/model/invocation.ts';
-import type { Obstacle } from '../../../plan/model/untested.ts';
+import type { UntestedReason } from '../../../plan/model/untested.ts';
 import { loginOf } from '../../../plan/model/values.ts';
 import { counted } from '../../wording.ts';
 import type { Observation, Outcome } from '../observation.ts';
@@ -20,7 +20,7 @@ import { MOST_READS } from '../worker/pauses.ts';
 import { canBeSent } from '../worker/replay.ts';
 import type { OwnStores } from '../worker/stores.ts';
 import { type Announced, endpointOf, type Follower } from '../worker/test-run.ts';
-import { declinedObstacle, UNSHARED_TRANSACTION } from '../worker/wording.ts';
+import { reasonAfterDecline, UNSHARED_TRANSACTION } from '../worker/wording.ts';
 import { CallLog } from './call-log.ts';
 
 /** The memory of the test process is read after so many tests. */
@@ -83,7 +83,7 @@ export class Observer implements Follower {
   readonly #ofApplication = new Set<number>();
   #test: ObservedTest | undefined;
   #openFixtures = 0;
-  #open: { readonly announced: Announced; readonly calls: Statement[]; obstacle?: Obstacle } | undefined;
+  #open: { readonly announced: Announced; readonly calls: Statement[]; untestedReason?: UntestedReason } | undefined;
   #reads: { readonly test: string; readonly endpoint: string }[] = [];
   /** The endpoint of the last write of the present test, whose work may go on. */
   #lastWrite: string | undefined;
@@ -164,7 +164,7 @@ export class Observer implements Follower {
   }
 
   onDeclined(announced: Announced, message: Message<'decline'>): void {
-    if (announced === this.#open?.announced) this.#open.obstacle ??= declinedObstacle(message);
+    if (announced === this.#open?.announced) this.#open.untestedReason ??= reasonAfterDecline(message);
   }
 
   async onResponse(announced: Announced, response: Message<'response'>): Promise<void> {
@@ -190,7 +190,8 @@ export class Observer implements Follower {
     const uncommitted = this.calls.uncommitted.periods;
     return (own.length > 0 ? own : this.#seen).map(({ calls, pid, mayBeInTransaction, ...seen }) => ({
       ...seen,
-      ...(uncommitted.has(calls) && !mayBeInTransaction && { isRepeatable: false, obstacle: UNSHARED_TRANSACTION }),
+      ...(uncommitted.has(calls) &&
+        !mayBeInTransaction && { isRepeatable: false, untestedReason: UNSHARED_TRANSACTION }),
       carrier: carrierOf(seen.test),
       statements: this.calls.table.setOf(calls),
     }));
@@ -203,7 +204,7 @@ export class Observer implements Follower {
   /** @param response absent where the test has gone on without one */
   #closeRequest(response?: Message<'response'>): void {
     if (this.#open === undefined) return;
-    const { announced, calls, obstacle } = this.#open;
+    const { announced, calls, untestedReason } = this.#open;
     const { test, key, invocation, isWhole, isShared, forks, sharesTransaction = false, pid } = announced;
     this.#open = undefined;
     this.#collectOutsideRequests();
@@ -241,8 +242,8 @@ export class Observer implements Follower {
       input: digestOf(steadyInputOf(invocation)),
       login: loginOf(invocation),
       reads: reads.map((read) => read.endpoint),
-      isRepeatable: canBeSent(announced) && obstacle === undefined,
-      obstacle: isWhole ? obstacle : { cause: 'too-large' },
+      isRepeatable: canBeSent(announced) && untestedReason === undefined,
+      untestedReason: isWhole ? untestedReason : { cause: 'too-large' },
       calls,
       pid,
       mayBeInTransaction: forks || sharesTransaction,

@@ -128,9 +128,9 @@ export async function observeTests(
 export function warningsOfSetUp({ observations }: ObservedTests): readonly string[] {
   const writes = observations.filter((one) => hasSucceeded(one) && !one.isGuessed && one.statements.summary !== '');
   const causes = groupsOf(writes, ({ endpoint }) => endpoint).flatMap((same) => {
-    const { endpoint, obstacle } = same[0]!;
-    const isLost = obstacle?.cause === 'test-setup' && !same.some(({ isRepeatable }) => isRepeatable);
-    return isLost ? { endpoint, ...obstacle } : [];
+    const { endpoint, untestedReason } = same[0]!;
+    const isLost = untestedReason?.cause === 'test-setup' && !same.some(({ isRepeatable }) => isRepeatable);
+    return isLost ? { endpoint, ...untestedReason } : [];
   });
   return groupsOf(causes, ({ why }) => why).map((same) => {
     const { why, fix } = same[0]!;

@@ -13,7 +13,7 @@ import { hasSucceeded, type Observation, type Statements } from '../observation.
  * Of the requests that write to the same tables, so many are replayed: first those with other statements that write, and then those
  * that differ in any other way.
  */
-const MOST_PROBES = { byWrites: 24, inAll: 6 };
+const MOST_REPLAYS = { byWrites: 24, inAll: 6 };
 /** Equal statements need not meet the same row, so each kind of pair is looked for in so many tests. */
 const TESTS_OF_PAIR = 2;
 
@@ -47,11 +47,11 @@ export function knownIn(group: Group, known: KnownTraffic | undefined): readonly
   return groupsOf(
     group.filter(({ test }) => wanted.includes(digestOf(test))),
     ({ test }) => test,
-  ).flatMap((ofTest) => probesIn(ofTest, false));
+  ).flatMap((ofTest) => chooseReplays(ofTest, false));
 }
 
 /** The requests of a group that are worth a replay. @param needsMore the replays so far have given a path no verdict */
-export function probesIn(group: Group, needsMore: boolean): readonly Observation[] {
+export function chooseReplays(group: Group, needsMore: boolean): readonly Observation[] {
   const chosen = new Set(group.slice(0, 1));
   function addOneOfEach(traitOf: (one: Observation) => string, most: number): void {
     const seen = new Set([...chosen].map(traitOf));
@@ -63,10 +63,10 @@ export function probesIn(group: Group, needsMore: boolean): readonly Observation
   }
   const [{ isRead, statements }] = group as [Observation];
   if (isRead && statements.summary === '') return [...chosen];
-  addOneOfEach((one) => one.statements.digestOfWrites, MOST_PROBES.byWrites);
-  addOneOfEach((one) => `${one.statements.digestOfWrites} ${one.fields}`, MOST_PROBES.inAll);
-  addOneOfEach((one) => `${one.statements.digest} ${one.fields}`, MOST_PROBES.inAll);
-  addOneOfEach((one) => `${one.statements.digest} ${one.fields} ${one.input}`, MOST_PROBES.inAll);
+  addOneOfEach((one) => one.statements.digestOfWrites, MOST_REPLAYS.byWrites);
+  addOneOfEach((one) => `${one.statements.digestOfWrites} ${one.fields}`, MOST_REPLAYS.inAll);
+  addOneOfEach((one) => `${one.statements.digest} ${one.fields}`, MOST_REPLAYS.inAll);
+  addOneOfEach((one) => `${one.statements.digest} ${one.fields} ${one.input}`, MOST_REPLAYS.inAll);
   if (needsMore) addOneOfEach(({ test }) => test, MOST_TRIES);
   return [...chosen];
 }
@@ -123,7 +123,7 @@ function stretchesIn(test: readonly Observation[]): readonly Stretch[] {
 }
 
 /** The requests to replay in order to find the pairs within tests. @param wants whether the pairs of an endpoint are raced */
-export function probesOfPairs(
+export function replaysForPairs(
   observations: readonly Observation[],
   wants: (endpoint: string) => boolean,
 ): readonly Observation[] {
@@ -146,7 +146,7 @@ export function probesOfPairs(
  * For each kind of write, one after which its endpoint has refused the next request of its test. A form refuses with 200, so any
  * response without a write counts. The more were accepted before it, the likelier is the cause a limit.
  */
-export function probesOfLimits(observations: readonly Observation[]): readonly Observation[] {
+export function replaysForLimits(observations: readonly Observation[]): readonly Observation[] {
   const all = groupsOf(observations, ({ test, endpoint }) => `${test}\n${endpoint}`).flatMap((same) =>
     same.flatMap((last, place) => {
       const next = same[place + 1];

@@ -2,18 +2,18 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Effects } from '../../../plan/effects.ts';
 import { Filter } from '../../../plan/filter.ts';
-import { type Borrowing, countLoans, jobsOf } from '../../../plan/jobs.ts';
+import { type Borrowing, countCrossTestPairs, jobsOf } from '../../../plan/jobs.ts';
 import { planOf } from '../../../plan/plan.ts';
 import type { Selection } from '../../../plan/selection.ts';
-import { tapeOf } from '../../../testing/exchanges.ts';
-import type { Observation, Probe } from '../observation.ts';
+import { exchangesOf } from '../../../testing/exchanges.ts';
+import type { Observation, Replay } from '../observation.ts';
 import { TestRequests } from './test-requests.ts';
 
-/** The name of a test, and its requests in the shorthand of `tapeOf`. */
+/** The name of a test, and its requests in the shorthand of `exchangesOf`. */
 type Test = readonly [name: string, ...lines: string[]];
 
 function requestsOf([test, ...lines]: Test) {
-  return tapeOf(...lines).map((exchange) => {
+  return exchangesOf(...lines).map((exchange) => {
     const { endpoint, isRead, touches, changes, place, response } = exchange;
     const tables = (isOld: boolean) => changes.flatMap(({ table, before }) => (!!before === isOld ? table : []));
     const [adds, changed] = [tables(false), tables(true)];
@@ -37,7 +37,7 @@ function requestsOf([test, ...lines]: Test) {
     };
     const effects = new Effects([exchange], {});
     const paths = changes.length > 0 && { effect: effects.of(exchange) };
-    return { observation, probe: { ...exchange, key, test, route: undefined, ...paths } as Probe };
+    return { observation, replay: { ...exchange, key, test, route: undefined, ...paths } as Replay };
   });
 }
 
@@ -49,11 +49,11 @@ function plannedFor(tests: readonly Test[], selection: Partial<Selection> = {}, 
     all.map(({ observation }, order) => ({ ...observation, order })),
     { filter, skip: [], hasRaces: true, baseline: undefined, isPartial: false, names: [] },
   );
-  const replays = { probes: new Map<string, Probe>(), obstacles: new Map() };
-  for (const { key } of requests.toProbe(replays, []))
-    replays.probes.set(key, all.find(({ probe }) => probe.key === key)!.probe);
-  const observed = requests.observedWith(replays, []);
-  return { observed, plan: planOf(observed, filter), replays };
+  const replayLog = { replays: new Map<string, Replay>(), untestedReasons: new Map() };
+  for (const { key } of requests.dueReplays(replayLog, []))
+    replayLog.replays.set(key, all.find(({ replay }) => replay.key === key)!.replay);
+  const observed = requests.observedWith(replayLog, []);
+  return { observed, plan: planOf(observed, filter), replayLog };
 }
 
 function workOf(...given: Parameters<typeof plannedFor>): readonly string[] {
@@ -101,10 +101,13 @@ test('the shards together run each job of the whole plan once', () => {
 });
 
 test('a changed endpoint keeps its partners, and no other test is replayed', () => {
-  const { replays } = plannedFor(suite, {}, ['PUT /name']);
+  const { replayLog } = plannedFor(suite, {}, ['PUT /name']);
 
   expect(workOf(suite, {}, ['PUT /name'])).toEqual(['PUT /name in renames a card', 'PUT /name borrows POST /spend']);
-  expect([...replays.probes.values()].map(({ test: name }) => name).toSorted()).toEqual(['renames a card', 'spends']);
+  expect([...replayLog.replays.values()].map(({ test: name }) => name).toSorted()).toEqual([
+    'renames a card',
+    'spends',
+  ]);
 });
 
 test('a thousand equal requests get one replay', () => {
@@ -112,9 +115,9 @@ test('a thousand equal requests get one replay', () => {
     { length: 1_000 },
     (_, place): Test => [`spends ${place}`, 'POST /spend 200 ~cards:1/cents/9/5'],
   );
-  const { plan, replays } = plannedFor(tests);
+  const { plan, replayLog } = plannedFor(tests);
 
-  expect([replays.probes.size, plan.rows.map(({ planned }) => planned.path?.requests)]).toEqual([1, [1_000]]);
+  expect([replayLog.replays.size, plan.rows.map(({ planned }) => planned.path?.requests)]).toEqual([1, [1_000]]);
 });
 
 test('equal statements with other input may take another path', () => {
@@ -147,7 +150,7 @@ test.each(['classes', 'class_sessions'])('two tests that change %s borrow from e
     ['b', `PUT /b 200 ~${table}:2/name/a/b +notes:2`],
   ]);
 
-  expect(plan.loans).toHaveLength(1);
+  expect(plan.crossTestPairs).toHaveLength(1);
 });
 
 test('the last request before a refusal races at its own pause, unless it stands for the path anyway', () => {
@@ -166,7 +169,7 @@ test('a path tries a bounded number of partners, and the plan counts the others'
   );
 
   expect(Math.max(...jobsOf(plan).map(({ borrowings }) => borrowings.length))).toBe(8);
-  expect(countLoans(plan, new Map())).toEqual({ all: 66, apart: 0, untried: 66 });
+  expect(countCrossTestPairs(plan, new Map())).toEqual({ all: 66, apart: 0, untried: 66 });
 });
 
 test('a likely partner that meets no row in one test gets a try in its own', () => {

@@ -2,24 +2,24 @@ import { groupsOf, type KnownCoverage, KnownTraffic } from '@qflow/core';
 import { digestOf } from '../../../cases/case-id.ts';
 import { matchesEndpoint } from '../../../instruments/http/routes.ts';
 import type { ForeignKey } from '../../../instruments/state/stores.ts';
-import { obstacleIn, Traffic } from '../../../plan/endpoints.ts';
+import { Traffic, untestedReasonIn } from '../../../plan/endpoints.ts';
 import type { Filter } from '../../../plan/filter.ts';
 import { type Exchange, isSuccess } from '../../../plan/model/exchange.ts';
-import type { Obstacle } from '../../../plan/model/untested.ts';
+import type { UntestedReason } from '../../../plan/model/untested.ts';
 import type { LoginOfTest } from '../../../plan/model/values.ts';
 import { Usage } from '../../../plan/noise.ts';
 import { type Observed, type Planned, plannedPath, type Untestable } from '../../../plan/observed.ts';
 import { nameOfPath, type Path, Paths, pathWith, type Samples } from '../../../plan/paths.ts';
-import { hasSucceeded, type Observation, type Probe, type Replays } from '../observation.ts';
+import { hasSucceeded, type Observation, type Replay, type ReplayLog } from '../observation.ts';
 import {
   byName,
+  chooseReplays,
   type Group,
   groupsIn,
   knownIn,
   mayBeLent,
-  probesIn,
-  probesOfLimits,
-  probesOfPairs,
+  replaysForLimits,
+  replaysForPairs,
 } from './replays.ts';
 
 /** An effect that so many GET endpoints have is a habit of every request, such as a row that is made on first use. */
@@ -52,7 +52,7 @@ export class TestRequests {
   readonly #byKey: ReadonlyMap<string, Observation>;
   readonly #choice: TestChoice;
   readonly #groups: readonly Group[];
-  readonly #probes: ReadonlySet<Observation>;
+  readonly #replays: ReadonlySet<Observation>;
   readonly #limits: readonly Observation[];
   readonly #usage: Usage;
 
@@ -77,12 +77,12 @@ export class TestRequests {
     const partners = this.#groups.filter(
       ([first]) => hasRaces && !wants(first!.endpoint) && wanted.some(([other]) => mayBeLent(first!, other!)),
     );
-    this.#limits = hasRaces ? probesOfLimits(sendable).filter(({ endpoint }) => wants(endpoint)) : [];
-    this.#probes = new Set([
+    this.#limits = hasRaces ? replaysForLimits(sendable).filter(({ endpoint }) => wants(endpoint)) : [];
+    this.#replays = new Set([
       ...this.#limits,
-      ...wanted.flatMap((group) => [...probesIn(group, false), ...knownIn(group, this.known)]),
+      ...wanted.flatMap((group) => [...chooseReplays(group, false), ...knownIn(group, this.known)]),
       ...partners.flatMap((group) => [group[0]!, ...knownIn(group, this.known)]),
-      ...(hasRaces ? probesOfPairs(sendable, wants) : []),
+      ...(hasRaces ? replaysForPairs(sendable, wants) : []),
     ]);
   }
 
@@ -113,18 +113,20 @@ export class TestRequests {
   }
 
   /** The requests that still lack a replay. @param untested the paths whose cases have given no verdict */
-  toProbe({ probes, obstacles }: Replays, untested: readonly Path[]): readonly Observation[] {
+  dueReplays({ replays, untestedReasons }: ReplayLog, untested: readonly Path[]): readonly Observation[] {
     const inTrouble = new Set(untested.flatMap(({ writes }) => writes.map(({ key }) => key)));
     const needsMore = (group: Group): boolean =>
       group.some(({ key }) => inTrouble.has(key)) ||
-      (group.some(({ key }) => obstacles.has(key)) && !group.some(({ key }) => probes.has(key)));
-    const more = this.#groups.filter(needsMore).flatMap((group) => probesIn(group, true));
-    return [...new Set([...this.#probes, ...more])].filter(({ key }) => !probes.has(key) && !obstacles.has(key));
+      (group.some(({ key }) => untestedReasons.has(key)) && !group.some(({ key }) => replays.has(key)));
+    const more = this.#groups.filter(needsMore).flatMap((group) => chooseReplays(group, true));
+    return [...new Set([...this.#replays, ...more])].filter(
+      ({ key }) => !replays.has(key) && !untestedReasons.has(key),
+    );
   }
 
   /** The number of paths that the replays still to come will probably add. */
-  countUnplanned({ probes, obstacles }: Replays): number {
-    const isOpen = ({ key }: Observation): boolean => !probes.has(key) && !obstacles.has(key);
+  countUnplanned({ replays, untestedReasons }: ReplayLog): number {
+    const isOpen = ({ key }: Observation): boolean => !replays.has(key) && !untestedReasons.has(key);
     return this.#groups.filter((group) => {
       const { endpoint, statements } = group[0]!;
       const isDue = this.#choice.filter.causeFor(endpoint, endpoint, false) === 'cut-short';
@@ -133,62 +135,64 @@ export class TestRequests {
   }
 
   /** Whether the baseline file has another test for this path, whose replay is still to come. */
-  awaitsKnownTest({ endpoint: { name }, id, request }: Path, { probes, obstacles }: Replays): boolean {
+  awaitsKnownTest({ endpoint: { name }, id, request }: Path, { replays, untestedReasons }: ReplayLog): boolean {
     const wanted = this.known?.testedPath(name, id)?.request ?? request;
     const isDue = ({ endpoint, key }: Observation): boolean =>
-      endpoint === name && !probes.has(key) && !obstacles.has(key);
-    return wanted !== request && [...this.#probes].some((one) => isDue(one) && digestOf(one.test) === wanted);
+      endpoint === name && !replays.has(key) && !untestedReasons.has(key);
+    return wanted !== request && [...this.#replays].some((one) => isDue(one) && digestOf(one.test) === wanted);
   }
 
   /** Whether no other request of its kind has a replay. */
-  isIndispensable(observation: Observation, { probes }: Replays): boolean {
-    return this.#groups.some((group) => group.includes(observation) && !group.some(({ key }) => probes.has(key)));
+  isIndispensable(observation: Observation, { replays }: ReplayLog): boolean {
+    return this.#groups.some((group) => group.includes(observation) && !group.some(({ key }) => replays.has(key)));
   }
 
   /** The requests and their effects, as far as they have been replayed. */
-  observedWith(replays: Replays, foreignKeys: readonly ForeignKey[]): ObservedInTests {
+  observedWith(replayLog: ReplayLog, foreignKeys: readonly ForeignKey[]): ObservedInTests {
     const { skip } = this.#choice;
-    const tape = [...replays.probes.values()]
-      .map((probe) => ({ ...probe, place: this.at(probe.key)!.order }))
+    const exchanges = [...replayLog.replays.values()]
+      .map((replay) => ({ ...replay, place: this.at(replay.key)!.order }))
       .sort((one, other) => byName(this.at(one.key)!, this.at(other.key)!));
-    const writingReads = tape.filter(({ isRead, effect }) => isRead && effect !== undefined);
+    const writingReads = exchanges.filter(({ isRead, effect }) => isRead && effect !== undefined);
     const stamping = new Set<Exchange>(writingReads.filter((one) => this.#usage.onlyStamps(one)));
     const habitual = this.#habitualIn(writingReads.filter((one) => !stamping.has(one)));
     const writes = (one: Exchange): boolean =>
-      (one as Probe).effect !== undefined && !stamping.has(one) && !habitual.has(one);
+      (one as Replay).effect !== undefined && !stamping.has(one) && !habitual.has(one);
     const samples = this.#samples();
     const traffic = new Traffic(
-      tape.filter(({ gap }) => gap === undefined),
+      exchanges.filter(({ gap }) => gap === undefined),
       writes,
       samples.isNeeded,
     );
     const effects = {
-      of: (one: Exchange) => (one as Probe).effect!,
+      of: (one: Exchange) => (one as Replay).effect!,
     };
     const paths = new Paths(traffic, effects, samples, skip);
     const requests = new Map(
       groupsOf(this.#observations, ({ endpoint }) => endpoint).map((all) => [all[0]!.endpoint, all]),
     );
-    const inTests = groupsOf(tape, ({ test }) => test).map((all) => all.sort((one, other) => one.place - other.place));
+    const inTests = groupsOf(exchanges, ({ test }) => test).map((all) =>
+      all.sort((one, other) => one.place - other.place),
+    );
     return {
       traffic,
       paths,
       sequences: inTests.map((all) => new Traffic(all, writes)),
-      limits: this.#limits.flatMap(({ key }) => tape.find((one) => one.key === key) ?? []),
-      untestable: [...requests.values()].flatMap((all) => this.#untestableIn(all, replays, traffic, paths)),
+      limits: this.#limits.flatMap(({ key }) => exchanges.find((one) => one.key === key) ?? []),
+      untestable: [...requests.values()].flatMap((all) => this.#untestableIn(all, replayLog, traffic, paths)),
       queries: traffic.queries,
       foreignKeys,
       usage: this.#usage,
       known: this.known,
-      habits: [...new Set([...habitual].map((one) => (one as Probe).effect!))],
+      habits: [...new Set([...habitual].map((one) => (one as Replay).effect!))],
       isCommonToReads: (effect) =>
         new Set(writingReads.flatMap((one) => (one.effect === effect ? one.endpoint : []))).size >= HABIT,
-      plannedOf: (path) => this.#plannedOf(path, requests.get(path.endpoint.name)!, replays),
+      plannedOf: (path) => this.#plannedOf(path, requests.get(path.endpoint.name)!, replayLog),
     };
   }
 
   /** The first endpoints with such an effect are tested, and the others count as reads. */
-  #habitualIn(writingReads: readonly Probe[]): ReadonlySet<Exchange> {
+  #habitualIn(writingReads: readonly Replay[]): ReadonlySet<Exchange> {
     const ofEffects = groupsOf(writingReads, ({ effect }) => effect!);
     return new Set(ofEffects.flatMap((same) => groupsOf(same, ({ endpoint }) => endpoint).slice(HABIT)).flat());
   }
@@ -208,13 +212,13 @@ export class TestRequests {
     };
   }
 
-  #plannedOf(path: Path, ofEndpoint: readonly Observation[], { probes }: Replays): Planned {
+  #plannedOf(path: Path, ofEndpoint: readonly Observation[], { replays }: ReplayLog): Planned {
     const keys = path.writes.map(({ key }) => key);
     // A request without a replay counts for the path of the first one with the same statements.
     const count = groupsOf(ofEndpoint.filter(hasSucceeded), ({ statements }) => statements.digestOfWrites).flatMap(
       (same) => {
-        const first = same.toSorted(byName).find(({ key }) => probes.has(key));
-        return same.filter(({ key }) => keys.includes(probes.has(key) ? key : first?.key));
+        const first = same.toSorted(byName).find(({ key }) => replays.has(key));
+        return same.filter(({ key }) => keys.includes(replays.has(key) ? key : first?.key));
       },
     ).length;
     const { isGuessed = false } = path.sample.invocation;
@@ -226,11 +230,16 @@ export class TestRequests {
   }
 
   /** @param all the requests to one endpoint */
-  #untestableIn(all: readonly Observation[], replays: Replays, traffic: Traffic, paths: Paths): readonly Untestable[] {
+  #untestableIn(
+    all: readonly Observation[],
+    replayLog: ReplayLog,
+    traffic: Traffic,
+    paths: Paths,
+  ): readonly Untestable[] {
     const { endpoint: name } = all[0]!;
     const isSkipped = this.isSkipped(name);
-    const obstacleOf = ({ key, obstacle }: Observation): Obstacle | undefined =>
-      obstacle ?? replays.obstacles.get(key) ?? replays.probes.get(key)?.obstacle;
+    const untestedReasonOf = ({ key, untestedReason }: Observation): UntestedReason | undefined =>
+      untestedReason ?? replayLog.untestedReasons.get(key) ?? replayLog.replays.get(key)?.untestedReason;
     // A test of a wrong address or method, or a refusal before the router, shows no endpoint.
     const counted = all.filter(
       (one) =>
@@ -245,32 +254,32 @@ export class TestRequests {
 
     if (paths.all.some((path) => path.endpoint.name === name)) {
       const isWithout = (group: Group): boolean =>
-        !group.some(({ key }) => replays.probes.get(key)?.effect !== undefined);
+        !group.some(({ key }) => replayLog.replays.get(key)?.effect !== undefined);
       return this.#groups
         .filter((group) => counted.includes(group[0]!) && group[0]!.statements.summary !== '' && isWithout(group))
         .flatMap((group): Untestable | [] => {
-          const first = group.find(obstacleOf);
+          const first = group.find(untestedReasonOf);
           if (first === undefined) return [];
           const path = { ...pathWith(first.statements.summary), request: digestOf(first.test), requests: group.length };
           const title = nameOfPath(name, path.id);
           if (paths.all.some((one) => one.title === title)) return [];
-          return { isSkipped, title, planned: { ...planned, path }, obstacle: obstacleOf(first) };
+          return { isSkipped, title, planned: { ...planned, path }, untestedReason: untestedReasonOf(first) };
         });
     }
 
-    const named = counted.map(obstacleOf).find(Boolean);
+    const named = counted.map(untestedReasonOf).find(Boolean);
     if (counted.length === 0 || (traffic.queries.includes(name) && named === undefined)) return [];
-    const probes = counted.flatMap(({ key }) => replays.probes.get(key) ?? []);
+    const replays = counted.flatMap(({ key }) => replayLog.replays.get(key) ?? []);
     const statuses = [...new Set(counted.flatMap(({ outcome }) => outcome?.status ?? []))];
-    const obstacle =
+    const untestedReason =
       named ??
-      (probes.some((one) => one.gap || one.response === 'stream' || isSuccess(one))
-        ? obstacleIn({ name, exchanges: probes, writes: [] })
+      (replays.some((one) => one.gap || one.response === 'stream' || isSuccess(one))
+        ? untestedReasonIn({ name, exchanges: replays, writes: [] })
         : counted.some(hasSucceeded)
           ? undefined
           : { cause: 'never-succeeded', statuses });
     // Other work may have written while the test waited for that function.
-    if (planned.isGuessed && obstacle?.cause === 'no-change') return [];
-    return [{ isSkipped, title: name, planned, obstacle }];
+    if (planned.isGuessed && untestedReason?.cause === 'no-change') return [];
+    return [{ isSkipped, title: name, planned, untestedReason }];
   }
 }

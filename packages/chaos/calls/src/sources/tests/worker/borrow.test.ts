@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { rowOf } from '../../../testing/exchanges.ts';
-import { probeOn, rowsWith } from '../../../testing/probes.ts';
+import { replayOn, rowsWith } from '../../../testing/replays.ts';
 import { borrowed } from './borrow.ts';
 
 const REFERENCES = ['checks.project_id projects', 'projects.owner_id users'];
@@ -18,15 +18,15 @@ const state = (id: number) =>
   );
 const [there, here] = [state(1), state(11)];
 
-const own = probeOn(here, {
+const own = replayOn(here, {
   path: '/projects/{code=project-11}/remove',
   headers: { cookie: 'session=own', 'content-type': 'text/plain', 'idempotency-key': 'own' },
   sql: ['select id from projects where code = ?', 'delete from projects where id = ?'],
   changes: [rowOf('projects', { id: 12, code: 'project-11', key: 'key-11', owner_id: 11 }, undefined, '12')],
 });
 
-const sent = (...given: Parameters<typeof probeOn>) =>
-  borrowed(probeOn(...given), own, here).map(({ invocation }) => ({ ...invocation, body: String(invocation.body) }));
+const sent = (...given: Parameters<typeof replayOn>) =>
+  borrowed(replayOn(...given), own, here).map(({ invocation }) => ({ ...invocation, body: String(invocation.body) }));
 
 test('a value follows the table that it names, and not its name', () => {
   const [first] = sent(there, { path: '/ping/{code=check-1}?v=2', sql: ['select id from checks where code = ?'] });
@@ -78,9 +78,9 @@ test('without foreign keys, a long id leads to the parent', () => {
   const ids = ['a', 'b', 'c'].map((letter) => letter.repeat(24));
   const rows = rowsWith({ boards: [{ id: ids[0]! }, { id: ids[1]! }] });
   const card = rowOf('cards', undefined, { id: ids[2], board: ids[0] }, ids[2]);
-  const donor = probeOn(rows, { path: `/boards/{id=${ids[1]}}`, sql: ['delete from boards where id = ?'] });
+  const donor = replayOn(rows, { path: `/boards/{id=${ids[1]}}`, sql: ['delete from boards where id = ?'] });
 
-  const [first] = borrowed(donor, probeOn(rows, { path: '/cards', changes: [card] }), rows);
+  const [first] = borrowed(donor, replayOn(rows, { path: '/cards', changes: [card] }), rows);
 
   expect(first!.invocation.url).toBe(`/boards/${ids[0]}`);
 });

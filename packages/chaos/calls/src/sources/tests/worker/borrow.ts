@@ -3,7 +3,7 @@ import { groupsOf } from '@qflow/core';
 import type { Naming } from '../../../plan/model/footprint.ts';
 import { distinctRows, isSameRow, type Row, type Rows } from '../../../plan/model/rows.ts';
 import { loginOf, type Value, valuesIn, withHeaders, withLogin, withValues } from '../../../plan/model/values.ts';
-import type { Probe } from '../observation.ts';
+import type { Replay } from '../observation.ts';
 import type { Sendable } from './test-run.ts';
 
 /** The fields that name an item or prove a right to it, where no row shows that. */
@@ -25,7 +25,7 @@ export function sendableOf({ test, key, route, invocation }: Sendable): Sendable
 }
 
 /** The entry of another test for the rows of this one, in each way that may work. The likeliest comes first. */
-export function borrowed(donor: Probe, own: Probe, rows: Rows): readonly Sendable[] {
+export function borrowed(donor: Replay, own: Replay, rows: Rows): readonly Sendable[] {
   const written = own.footprint!.written.filter(({ isNew }) => !isNew).map(({ table }) => table);
   const [near, cautious] = [
     followingRows(donor, own, rows, () => false),
@@ -45,7 +45,7 @@ export function borrowed(donor: Probe, own: Probe, rows: Rows): readonly Sendabl
 }
 
 /** For values that name no row, such as encoded ids. */
-function borrowedByNames(donor: Probe, own: Probe): Sendable {
+function borrowedByNames(donor: Replay, own: Replay): Sendable {
   const offered = valuesIn(own);
   return inTestOf(
     own,
@@ -57,7 +57,7 @@ const bytesOf = ({ invocation: { url, headers, body } }: Sendable): string =>
   JSON.stringify([url, Object.entries(headers).sort(), body.toString('latin1')]);
 
 /** Gives a request the login and the context of this test. It keeps the headers of its body. */
-function inTestOf({ invocation: own }: Probe, sent: Sendable): Sendable {
+function inTestOf({ invocation: own }: Replay, sent: Sendable): Sendable {
   if (own.kind === 'request') {
     const headers = Object.entries(own.headers).filter(([name]) => !/^(content-|if-)|idempoten/.test(name));
     return withHeaders(sent, Object.fromEntries(headers));
@@ -69,7 +69,7 @@ function inTestOf({ invocation: own }: Probe, sent: Sendable): Sendable {
  * Each value that names a row gets the value of a row of the same table here. Two rows stay two.
  * @param keeps whether a value of this table stays, where it names a row here too
  */
-function followingRows(donor: Probe, own: Probe, rows: Rows, keeps: (table: string) => boolean): Sendable {
+function followingRows(donor: Replay, own: Replay, rows: Rows, keeps: (table: string) => boolean): Sendable {
   const { namings } = donor.footprint!;
   const touched = own.footprint!.rows;
   const chosen = new Map<string, Row | undefined>();

@@ -8,8 +8,8 @@ import { isQuery } from '../../../plan/model/endpoint-names.ts';
 import { isSuccess } from '../../../plan/model/exchange.ts';
 import { type Found, isSameRow, type Rows } from '../../../plan/model/rows.ts';
 import { type LoginOfTest, loginOf, valuesIn, withHeaders, withLogin, withValues } from '../../../plan/model/values.ts';
-import type { Probe } from '../observation.ts';
-import type { Probed } from './replay.ts';
+import type { Replay } from '../observation.ts';
+import type { ReplayResult } from './replay.ts';
 import type { Sendable } from './test-run.ts';
 
 /** So many users are tried from each source. */
@@ -27,7 +27,7 @@ export interface Trials {
   /** Those of the observed run, the likeliest first. */
   logins(): readonly LoginOfTest[];
   /** @param from `now` goes on from the last request. Default: the state before the pause's request. */
-  send(request: Sendable, from?: Checkpoint | 'now'): Promise<Probed>;
+  send(request: Sendable, from?: Checkpoint | 'now'): Promise<ReplayResult>;
   checkpoint(): Promise<Checkpoint>;
 }
 
@@ -62,7 +62,7 @@ export function freshOf(text: string): string {
  */
 export async function* withOtherUsers(
   request: Sendable,
-  own: Probe,
+  own: Replay,
   trials: Trials,
 ): AsyncIterable<readonly Candidate[]> {
   const login = loginOf(request.invocation);
@@ -82,7 +82,7 @@ export async function* withOtherUsers(
 }
 
 /** A key, a token or a user's id names a row that the entry only refers to. Another row of that table has another owner. */
-function withOtherRows(request: Sendable, { footprint }: Probe, rows: Rows): readonly (readonly Candidate[])[] {
+function withOtherRows(request: Sendable, { footprint }: Replay, rows: Rows): readonly (readonly Candidate[])[] {
   const { namings, written } = footprint!;
   const isOfUser = ({ row }: Found): boolean =>
     written.some(({ parents }) => parents.some((one) => isSameRow(one, row))) &&
@@ -106,8 +106,8 @@ async function* withUsersOfDjango(request: Sendable, trials: Trials): AsyncItera
   const asUser = (place: number): Sendable => withHeaders(request, { [HEADERS.user]: String(place) });
   yield Array.from({ length: MOST_USERS }, (_, place) => ({ request: asUser(place) }));
   const invocation = { ...request.invocation, method: 'POST', url: ADD_USER_PATH };
-  const { probe } = await trials.send({ ...request, invocation, route: undefined });
-  if (probe.changes.length > 0) yield [{ request: asUser(0), from: await trials.checkpoint() }];
+  const { replay } = await trials.send({ ...request, invocation, route: undefined });
+  if (replay.changes.length > 0) yield [{ request: asUser(0), from: await trials.checkpoint() }];
 }
 
 /** The test's own way to log in: for another stored user with the same password, and then for a new user. */
@@ -144,8 +144,8 @@ async function withNewLogin(
 ): Promise<readonly Candidate[]> {
   const responses: HttpResponse[] = [];
   for (const [place, one] of signIns.entries()) {
-    const { probe, response } = await trials.send(one, place === 0 ? undefined : 'now');
-    if (isSuccess(probe)) responses.push(response!);
+    const { replay, response } = await trials.send(one, place === 0 ? undefined : 'now');
+    if (isSuccess(replay)) responses.push(response!);
   }
   const cookies = new Map(responses.flatMap((one) => [...cookiesOf(one)]));
   const tokens = responses

@@ -2,8 +2,8 @@ import { haveCommonRow } from '../../../plan/conflicts.ts';
 import type { Borrowing } from '../../../plan/jobs.ts';
 import type { Write } from '../../../plan/model/exchange.ts';
 import { isRepeat } from '../../../plan/model/invocation.ts';
-import type { Meeting } from '../../../plan/request-pairs.ts';
-import type { Probe } from '../observation.ts';
+import type { RequestPair } from '../../../plan/request-pairs.ts';
+import type { Replay } from '../observation.ts';
 import { borrowed } from './borrow.ts';
 import type { Trials } from './logins.ts';
 import { rivalsOf } from './second-user.ts';
@@ -11,40 +11,40 @@ import { rivalsOf } from './second-user.ts';
 /** The means by which one pause tries partners for its request. */
 export interface Pause extends Trials {
   /** Lets the cases of this pause use a replay. */
-  keep(probe: Probe): Probe & Write;
-  /** The meetings that the two would have in one test. */
-  meetingsOf(own: Probe, other: Probe): readonly (readonly Meeting[])[];
+  keep(replay: Replay): Replay & Write;
+  /** The pairs that the two would have in one test. */
+  requestPairsOf(own: Replay, other: Replay): readonly (readonly RequestPair[])[];
 }
 
 /**
  * Gives the races with those entries of other tests that prove to meet this one here.
  * @param onBorrowed hears whether an entry has met it
  */
-export async function meetingsWithBorrowed(
-  own: Probe & Write,
+export async function pairsWithBorrowed(
+  own: Replay & Write,
   borrowings: readonly Borrowing[],
   pause: Pause,
   onBorrowed: (borrowing: Borrowing, hasMet: boolean) => void,
-): Promise<readonly (readonly Meeting[])[]> {
-  const meetings: (readonly Meeting[])[] = [];
+): Promise<readonly (readonly RequestPair[])[]> {
+  const requestPairs: (readonly RequestPair[])[] = [];
   let met = 0;
   for (const borrowing of borrowings) {
     if (met >= borrowing.room) continue;
-    const found = await meetingsWith(borrowing, own, pause);
-    meetings.push(...found);
+    const found = await pairsWith(borrowing, own, pause);
+    requestPairs.push(...found);
     met += Number(found.length > 0);
     onBorrowed(borrowing, found.length > 0);
   }
-  return meetings;
+  return requestPairs;
 }
 
-async function meetingsWith({ donor }: Borrowing, own: Probe & Write, pause: Pause) {
-  for (const request of borrowed(donor as Probe, own, pause.rows)) {
-    const { probe } = await pause.send(request);
+async function pairsWith({ donor }: Borrowing, own: Replay & Write, pause: Pause) {
+  for (const request of borrowed(donor as Replay, own, pause.rows)) {
+    const { replay } = await pause.send(request);
     // A partner that needs a refused connection would leave the path itself untested.
-    if (probe.effect === undefined || probe.obstacle !== undefined) continue;
-    const second = pause.keep(probe);
-    const found = pause.meetingsOf(own, second);
+    if (replay.effect === undefined || replay.untestedReason !== undefined) continue;
+    const second = pause.keep(replay);
+    const found = pause.requestPairsOf(own, second);
     if (found.length > 0) return found;
     if (!isRepeat(own.invocation, second.invocation) && haveCommonRow(own, second))
       return [[{ first: own, second, why: 'common row' } as const]];
@@ -53,9 +53,9 @@ async function meetingsWith({ donor }: Borrowing, own: Probe & Write, pause: Pau
 }
 
 /** Gives the races of an entry with the same one of another actor. */
-export async function meetingsWithCopies(own: Probe & Write, pause: Pause): Promise<readonly Meeting[]> {
+export async function pairsWithCopies(own: Replay & Write, pause: Pause): Promise<readonly RequestPair[]> {
   // Without a route, another id in the address may give a copy another name.
-  const kept = (probe: Probe) => (probe === own ? own : pause.keep({ ...probe, endpoint: own.endpoint }));
+  const kept = (replay: Replay) => (replay === own ? own : pause.keep({ ...replay, endpoint: own.endpoint }));
   const rivals = await rivalsOf(own, pause);
   return rivals.map(({ first, second, why }) => ({
     first: kept(first),

@@ -14,11 +14,11 @@ import type { Rows } from '../../../plan/model/rows.ts';
 import { Untested } from '../../../plan/model/untested.ts';
 import type { Observed } from '../../../plan/observed.ts';
 import { nameOfPath, pathWith } from '../../../plan/paths.ts';
-import { FARTHEST, type Meeting, meetingsIn } from '../../../plan/request-pairs.ts';
-import type { Probe } from '../observation.ts';
+import { FARTHEST, type RequestPair, requestPairsIn } from '../../../plan/request-pairs.ts';
+import type { Replay } from '../observation.ts';
 import { isSignIn } from './logins.ts';
-import { meetingsWithBorrowed, meetingsWithCopies, type Pause } from './partners.ts';
-import { canBeSent, type Probed, probeOf } from './replay.ts';
+import { type Pause, pairsWithBorrowed, pairsWithCopies } from './partners.ts';
+import { canBeSent, type ReplayResult, replayOnce } from './replay.ts';
 import type { PausedServer } from './server.ts';
 import type { Checkpoints } from './stores.ts';
 import { type Announced, endpointOf, type Sendable } from './test-run.ts';
@@ -34,7 +34,7 @@ export interface Surroundings {
   readonly logins: Pause['logins'];
   isSkipped(endpoint: string): boolean;
   /** Whether other reads make the changes of this read too. */
-  isHabit(read: Probe): boolean;
+  isHabit(read: Replay): boolean;
   /** Hears whether a borrowed request has met the subject. */
   onBorrowed(borrowing: Borrowing, hasMet: boolean): void;
 }
@@ -44,9 +44,9 @@ export class Pauses {
   readonly #server: PausedServer;
   readonly #checkpoints: Checkpoints;
   #test: string | undefined;
-  #tape: Probe[] = [];
+  #exchanges: Replay[] = [];
   /** Requests that only this pause has sent. */
-  #more: Probe[] = [];
+  #more: Replay[] = [];
   #reads: Announced[] = [];
   #earlier: Announced[] = [];
   #signIns: Announced[] = [];
@@ -64,7 +64,7 @@ export class Pauses {
   note(announced: Announced, isSkipped: Surroundings['isSkipped']): void {
     if (announced.test !== this.#test) {
       this.#test = announced.test;
-      this.#tape = [];
+      this.#exchanges = [];
       this.#reads = [];
       this.#earlier = [];
       // A set-up may log in for several tests.
@@ -88,14 +88,14 @@ export class Pauses {
     const { instruments } = server;
     const { timeline, take, saveCounts } = this.#checkpoints;
     if (!(await this.#isAtRest())) return onOpenTransaction();
-    this.#before = await take(this.#tape.length === 0);
+    this.#before = await take(this.#exchanges.length === 0);
     this.#more = [];
     // Each test may make its own tables.
     await instruments.stores.readForeignKeys();
     const restoreCounts = await saveCounts();
     yield* work();
     // A write that follows its response would reach the test.
-    if (!server.forks && this.#tape.at(-1)?.effect !== undefined)
+    if (!server.forks && this.#exchanges.at(-1)?.effect !== undefined)
       await instruments.recorder.rest(WAITS.silence.withJobsMs);
     // The exit of the command tells of a process that has ended.
     await server.reset().catch(() => undefined);
@@ -104,68 +104,68 @@ export class Pauses {
   }
 
   /** Replays the request of the present pause. @param tracesErrors `said` is an exception, also where the application catches it */
-  async probe(announced: Sendable, tracesErrors = false): Promise<Pick<Probed, 'probe' | 'said'>> {
+  async replay(announced: Sendable, tracesErrors = false): Promise<Pick<ReplayResult, 'replay' | 'said'>> {
     const { invocation } = announced;
     const headers =
       tracesErrors && this.#server.forks ? { ...invocation.headers, [HEADERS.trace]: '1' } : invocation.headers;
     const sent = { ...announced, invocation: { ...invocation, headers } };
-    const { probe, said, rows } = await probeOf(
+    const { replay, said, rows } = await replayOnce(
       this.#server,
       this.#checkpoints.timeline,
       sent,
       this.#before,
-      this.#tape.length,
+      this.#exchanges.length,
     );
     this.#rows = rows;
     await this.#server.instruments.processes.newExits();
-    return { probe: { ...probe, invocation }, said };
+    return { replay: { ...replay, invocation }, said };
   }
 
   /** Lets later pauses of this test race that replay. */
-  keep(probe: Probe): void {
-    this.#tape.push(probe);
+  keep(replay: Replay): void {
+    this.#exchanges.push(replay);
   }
 
   has({ key }: Exchange): boolean {
-    return this.#tape.some((one) => one.key === key);
+    return this.#exchanges.some((one) => one.key === key);
   }
 
   /** The subject of a job, from the replays in this test. It must have kept that of the job's sample. */
   async subjectOf(job: Job, surroundings: Surroundings): Promise<Subject> {
     const { instruments } = this.#server;
-    const live = ({ key }: Exchange) => this.#tape.find((one) => one.key === key) as Probe & Write;
+    const live = ({ key }: Exchange) => this.#exchanges.find((one) => one.key === key) as Replay & Write;
     const sample = live(job.sample);
     const planned = job.pairings.map(({ alternatives }) =>
       alternatives
         .filter(({ first }) => live(first)?.effect !== undefined)
-        .map((one): Meeting => ({ ...one, first: live(one.first), second: live(one.second) })),
+        .map((one): RequestPair => ({ ...one, first: live(one.first), second: live(one.second) })),
     );
     const isAtLimit = planned.flat().some((one) => one.isAtLimit);
     const hasCopies = isAtLimit || (job.hasOwnCases && surroundings.hasRaces);
     const pause = this.#pauseFor(surroundings);
-    const copies = hasCopies ? await meetingsWithCopies(sample, pause) : [];
-    const meetings = [
+    const copies = hasCopies ? await pairsWithCopies(sample, pause) : [];
+    const requestPairs = [
       ...planned,
       ...(job.hasOwnCases ? copies.map((one) => [one]) : []),
       ...(isAtLimit ? copies.map((one) => [{ ...one, isAtLimit }]) : []),
-      ...(await meetingsWithBorrowed(sample, job.borrowings, pause, surroundings.onBorrowed)),
+      ...(await pairsWithBorrowed(sample, job.borrowings, pause, surroundings.onBorrowed)),
     ];
-    for (const read of this.#reads) if (read.key !== sample.key) this.#more.push((await this.#probeMore(read)).probe);
+    for (const read of this.#reads) if (read.key !== sample.key) this.#more.push((await this.#replayMore(read)).replay);
     instruments.requester.forgetProfiles();
     instruments.recorder.forgetDurableCalls();
     await instruments.processes.newExits();
 
     const subjects = new Subjects(this.#replayableFor(job, sample, surroundings), { dropsReads: true });
-    const sound = this.#server.forks ? meetings : await withSoundPartners(subjects, sample, meetings);
+    const sound = this.#server.forks ? requestPairs : await withSoundPartners(subjects, sample, requestPairs);
     // These two need a read that has followed the write.
     const { read, twoItems, ...subject } = subjects.of(sample, sound);
     return job.hasOwnCases ? subject : { ...subject, hasOnlyPairs: true, pairs: () => subjects.pairsOf(sound) };
   }
 
-  #replayableFor(job: Job, sample: Probe & Write, { observed, isSkipped, isHabit }: Surroundings): Replayable {
+  #replayableFor(job: Job, sample: Replay & Write, { observed, isSkipped, isHabit }: Surroundings): Replayable {
     const { instruments, resetForCase } = this.#server;
     function of(one: Exchange) {
-      const { endpoint, effect } = one as Probe;
+      const { endpoint, effect } = one as Replay;
       if (effect === undefined) return undefined;
       const { id } = pathWith(effect);
       // In the state of this test, a borrowed request may take a path that no test takes.
@@ -177,15 +177,15 @@ export class Pauses {
     return {
       instruments,
       reset: resetForCase,
-      noise: observed.usage.noiseIn([...observed.traffic.tape, ...this.#tape, ...this.#more]),
+      noise: observed.usage.noiseIn([...observed.traffic.exchanges, ...this.#exchanges, ...this.#more]),
       timeline: this.#checkpoints.timeline,
-      traffic: this.#trafficOf([...this.#tape, ...this.#more], observed),
+      traffic: this.#trafficOf([...this.#exchanges, ...this.#more], observed),
       paths: {
         of,
         nearestTo: (one) => of(one) ?? observed.paths.nearestTo(one),
         isSkipped: ({ endpoint }) => isSkipped(endpoint),
       },
-      isHabit: (read) => isHabit(read as Probe),
+      isHabit: (read) => isHabit(read as Replay),
     };
   }
 
@@ -196,25 +196,28 @@ export class Pauses {
       earlier: this.#earlier,
       signIns: this.#signIns,
       logins,
-      send: (request, from) => this.#probeMore(request, from),
+      send: (request, from) => this.#replayMore(request, from),
       checkpoint: () => this.#checkpoints.take(),
-      keep: (probe) => {
-        this.#more.push({ ...probe, place: this.#tape.length + this.#more.length, isBorrowed: true });
-        return this.#more.at(-1) as Probe & Write;
+      keep: (replay) => {
+        this.#more.push({ ...replay, place: this.#exchanges.length + this.#more.length, isBorrowed: true });
+        return this.#more.at(-1) as Replay & Write;
       },
-      meetingsOf: (own, other) => meetingsIn(this.#trafficOf([own, other], observed), stores.foreignKeys),
+      requestPairsOf: (own, other) => requestPairsIn(this.#trafficOf([own, other], observed), stores.foreignKeys),
     };
   }
 
-  #trafficOf(tape: readonly Probe[], { paths }: Observed): Traffic {
+  #trafficOf(exchanges: readonly Replay[], { paths }: Observed): Traffic {
     const isWriteEndpoint = ({ endpoint }: Exchange) => paths.all.some((path) => path.endpoint.name === endpoint);
-    return new Traffic(tape, (one) => (one as Probe).effect !== undefined && (!one.isRead || isWriteEndpoint(one)));
+    return new Traffic(
+      exchanges,
+      (one) => (one as Replay).effect !== undefined && (!one.isRead || isWriteEndpoint(one)),
+    );
   }
 
-  #probeMore(request: Sendable, from: Checkpoint | 'now' = this.#before): Promise<Probed> {
-    const place = this.#tape.length + this.#more.length;
+  #replayMore(request: Sendable, from: Checkpoint | 'now' = this.#before): Promise<ReplayResult> {
+    const place = this.#exchanges.length + this.#more.length;
     const before = from === 'now' ? this.#before : from;
-    return probeOf(this.#server, this.#checkpoints.timeline, request, before, place, from !== 'now');
+    return replayOnce(this.#server, this.#checkpoints.timeline, request, before, place, from !== 'now');
   }
 
   /** Without forks, the test's own calls pass the proxies too. Its open transaction would hide all that a request writes. */
@@ -230,7 +233,7 @@ export class Pauses {
 }
 
 /** No rewind reaches the memory of Node.js. So a partner has to show that it replays, as its own job may not have run yet. */
-async function withSoundPartners(subjects: Subjects, sample: Write, all: readonly (readonly Meeting[])[]) {
+async function withSoundPartners(subjects: Subjects, sample: Write, all: readonly (readonly RequestPair[])[]) {
   const unsound = new Set<Exchange>();
   for (const partner of new Set(all.flat().flatMap(({ first, second }) => [first, second]))) {
     if (partner === sample || !isSuccess(partner) || partner.changes.length === 0) continue;
@@ -239,5 +242,7 @@ async function withSoundPartners(subjects: Subjects, sample: Write, all: readonl
       unsound.add(partner);
     });
   }
-  return all.map((meetings) => meetings.filter(({ first, second }) => !unsound.has(first) && !unsound.has(second)));
+  return all.map((requestPairs) =>
+    requestPairs.filter(({ first, second }) => !unsound.has(first) && !unsound.has(second)),
+  );
 }

@@ -11,11 +11,11 @@ import { isQuery } from '../../../plan/model/endpoint-names.ts';
 import { clipped, isSuccess, summaryOf, verdictOf } from '../../../plan/model/exchange.ts';
 import { footprintOf } from '../../../plan/model/footprint.ts';
 import { Rows } from '../../../plan/model/rows.ts';
-import type { Probe } from '../observation.ts';
+import type { Replay } from '../observation.ts';
 import { routeSchema } from './control.ts';
 import type { PausedServer } from './server.ts';
 import { type Announced, endpointOf, type Sendable } from './test-run.ts';
-import { refusedObstacle } from './wording.ts';
+import { reasonAfterRefusal } from './wording.ts';
 
 /** A test client takes requests that no real one could send. */
 export function canBeSent({ isWhole, invocation: { method, url, headers } }: Announced): boolean {
@@ -33,8 +33,8 @@ export function canBeSent({ isWhole, invocation: { method, url, headers } }: Ann
 const routeIn = ({ headers }: HttpResponse): Route | undefined =>
   routeSchema.safeParse(jsonIn(decodeURIComponent(String(headers[HEADERS.route])))).data;
 
-export interface Probed {
-  readonly probe: Probe;
+export interface ReplayResult {
+  readonly replay: Replay;
   readonly response: HttpResponse | undefined;
   /** The error of the application, or else its response. */
   readonly said: string;
@@ -47,14 +47,14 @@ export interface Probed {
  * @param place among the replays of its test
  * @param rewinds otherwise it follows the last request, with the stores and the memory that this has left
  */
-export async function probeOf(
+export async function replayOnce(
   server: PausedServer,
   timeline: Timeline,
   { test, key, invocation, route: known }: Sendable,
   before: Checkpoint,
   place: number,
   rewinds = true,
-): Promise<Probed> {
+): Promise<ReplayResult> {
   const { instruments } = server;
   const { recorder, stores, requester } = instruments;
   const options = { restarts: false, hasFiles: false, reset: () => server.reset() };
@@ -74,13 +74,13 @@ export async function probeOf(
   const unanswered = missed();
   const route = known ?? (response && routeIn(response));
   const said = server.lastError ?? (response ? excerptOf(response) : 'no response');
-  const probe: Probe = {
+  const replay: Replay = {
     test,
     key,
     invocation,
     ...summaryOf(recorder.trace.filter(({ isOfJob }) => !isOfJob)),
-    ...(unanswered && { obstacle: { cause: 'outside', ...unanswered } }),
-    ...(refusal && { obstacle: refusedObstacle(refusal) }),
+    ...(unanswered && { untestedReason: { cause: 'outside', ...unanswered } }),
+    ...(refusal && { untestedReason: reasonAfterRefusal(refusal) }),
     route,
     place,
     endpoint: endpointOf({ invocation, route }),
@@ -96,14 +96,14 @@ export async function probeOf(
     hasJobs: recorder.trace.some(({ isOfJob, isDurable }) => isOfJob && isDurable),
     calls: [...recorder.trace],
   };
-  const effects = new Effects([probe], {
+  const effects = new Effects([replay], {
     hasDatabase: stores.hasDatabase,
     isOfBackground: (table) => recorder.background.writes(table),
   });
-  const writes = isSuccess(probe) && changes.length > 0 && (!probe.isRead || effects.exceedsRead(probe));
+  const writes = isSuccess(replay) && changes.length > 0 && (!replay.isRead || effects.exceedsRead(replay));
   const ofWrite = writes && {
-    effect: effects.of(probe),
-    footprint: footprintOf(probe, probe.calls, probe.changes, rows),
+    effect: effects.of(replay),
+    footprint: footprintOf(replay, replay.calls, replay.changes, rows),
   };
-  return { probe: { ...probe, ...ofWrite }, response, said, rows };
+  return { replay: { ...replay, ...ofWrite }, response, said, rows };
 }

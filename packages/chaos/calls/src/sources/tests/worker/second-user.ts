@@ -4,7 +4,7 @@ import { changedCells, isTime } from '../../../plan/effects.ts';
 import type { Invocation } from '../../../plan/model/invocation.ts';
 import { cellsOf } from '../../../plan/model/rows.ts';
 import { loginOf, type Value, valuesIn, withLogin, withValues } from '../../../plan/model/values.ts';
-import type { Probe } from '../observation.ts';
+import type { Replay } from '../observation.ts';
 import { sendableOf } from './borrow.ts';
 import { cookiesOf, freshOf, type Trials, withOtherUsers } from './logins.ts';
 import type { Sendable } from './test-run.ts';
@@ -14,8 +14,8 @@ const MOST_LOGINS = 12;
 
 /** An entry, and the same one of another actor. Both start from the same state. */
 export interface Rivals {
-  readonly first: Probe;
-  readonly second: Probe;
+  readonly first: Replay;
+  readonly second: Replay;
   readonly why: 'fresh values' | 'second user';
 }
 
@@ -23,13 +23,13 @@ export interface Rivals {
  * A duplicate that the first request keeps from its work stands for no second actor: its address is taken, or its user is a member
  * already. This finds the copies that get past such a check.
  */
-export async function rivalsOf(own: Probe, trials: Trials): Promise<readonly Rivals[]> {
+export async function rivalsOf(own: Replay, trials: Trials): Promise<readonly Rivals[]> {
   const { kind, address, isGuessed } = own.invocation;
   // Any other call takes its arguments from its test, and not from these bytes.
   if (isGuessed || (kind !== 'request' && address === undefined) || !mayTellActor(own)) return [];
   const request = sendableOf(own);
-  const { probe: again, response } = await trials.send(request);
-  if ((await trials.send(request, 'now')).probe.effect === own.effect) return [];
+  const { replay: again, response } = await trials.send(request);
+  if ((await trials.send(request, 'now')).replay.effect === own.effect) return [];
 
   // A registration replaces the session that it came with, and a second visitor does not share that.
   const { cookie, ...others } = loginOf(request.invocation);
@@ -46,11 +46,11 @@ export async function rivalsOf(own: Probe, trials: Trials): Promise<readonly Riv
   for await (const candidates of withOtherUsers(base, own, trials)) {
     for (const { request: other, from } of candidates) {
       if (++tries > MOST_LOGINS) return rivals;
-      const { probe: second } = await trials.send(marked(other, 'by another user'), from);
-      if (second.effect === undefined || second.obstacle !== undefined) continue;
+      const { replay: second } = await trials.send(marked(other, 'by another user'), from);
+      if (second.effect === undefined || second.untestedReason !== undefined) continue;
       // This source gives no other user, or the rows do not tell who has written them.
       if (differencesOf(base, second).every((name) => unsteady.includes(name))) break;
-      const first = from === undefined ? own : (await trials.send(own, from)).probe;
+      const first = from === undefined ? own : (await trials.send(own, from)).replay;
       if (first.effect === own.effect && haveCommonRow(first, second))
         return [...rivals, { first, second, why: 'second user' } as const];
     }
@@ -64,7 +64,7 @@ const marked = (request: Sendable, actor: NonNullable<Invocation['actor']>): Sen
 });
 
 /** Whether it writes anything but the values that it was given. */
-function mayTellActor(own: Probe): boolean {
+function mayTellActor(own: Replay): boolean {
   const given = valuesIn(own).map(({ text }) => text);
   return own.changes.some(
     (change) =>
@@ -77,7 +77,7 @@ function mayTellActor(own: Probe): boolean {
 }
 
 /** The request with other texts in its new rows. A text that it cannot do without, such as a kind, stays. */
-async function withFreshValues(request: Sendable, own: Probe, trials: Trials): Promise<Probe | undefined> {
+async function withFreshValues(request: Sendable, own: Replay, trials: Trials): Promise<Replay | undefined> {
   const { namings, written } = own.footprint!;
   const stored = written
     .flatMap(({ isNew, cells }) => (isNew ? Object.values(cells) : []))
@@ -91,26 +91,26 @@ async function withFreshValues(request: Sendable, own: Probe, trials: Trials): P
   // An address or a single word is likelier to be unique than a sentence.
   const rankOf = (text: string): number => Number(!text.includes('@')) + Number(text.includes(' '));
   const texts = [...new Set(all)].sort((one, other) => rankOf(one) - rankOf(other)).slice(0, MOST_FRESH_TEXTS);
-  async function replayWith(some: readonly string[]): Promise<Probe | undefined> {
+  async function replayWith(some: readonly string[]): Promise<Replay | undefined> {
     const isFresh = ({ part, text }: Value): boolean => part !== 'header' && some.includes(text);
     const fresh = withValues(request, (one) => (isFresh(one) ? freshOf(one.text) : undefined));
-    const { probe } = await trials.send(marked(fresh, 'with fresh values'));
-    return probe.effect === own.effect && probe.obstacle === undefined ? probe : undefined;
+    const { replay } = await trials.send(marked(fresh, 'with fresh values'));
+    return replay.effect === own.effect && replay.untestedReason === undefined ? replay : undefined;
   }
 
   let best = texts.length === 0 ? undefined : await replayWith(texts);
   if (best !== undefined || texts.length < 2) return best;
   const kept: string[] = [];
   for (const text of texts) {
-    const probe = await replayWith([...kept, text]);
-    if (probe !== undefined) kept.push(text);
-    best = probe ?? best;
+    const replay = await replayWith([...kept, text]);
+    if (replay !== undefined) kept.push(text);
+    best = replay ?? best;
   }
   return best;
 }
 
 /** The values that a replay gives each column, and the old rows that it writes or refers to. */
-function writingOf({ changes, footprint }: Probe): ReadonlyMap<string, string> {
+function writingOf({ changes, footprint }: Replay): ReadonlyMap<string, string> {
   const cells = changes.flatMap(({ table, before, after }) => {
     const old = cellsOf(before);
     return Object.entries(cellsOf(after))
@@ -131,7 +131,7 @@ function writingOf({ changes, footprint }: Probe): ReadonlyMap<string, string> {
   );
 }
 
-function differencesOf(...both: readonly [Probe, Probe]): readonly string[] {
+function differencesOf(...both: readonly [Replay, Replay]): readonly string[] {
   const [one, other] = both.map(writingOf);
   return [...new Set([...one!.keys(), ...other!.keys()])].filter((name) => one!.get(name) !== other!.get(name));
 }

@@ -9,7 +9,7 @@ import { send } from '../../../instruments/http/upstream.ts';
 import { WAITS } from '../../../instruments/trace/waits.ts';
 import { Untested } from '../../../plan/model/untested.ts';
 import type { Message } from './control.ts';
-import { nameOfRefusal, refusedObstacle, refusedPart, replacedPart } from './wording.ts';
+import { nameOfRefusal, reasonAfterRefusal, refusedPart, replacedPart } from './wording.ts';
 
 const RESET_WITHIN_MS = 30_000;
 /** A fork that takes longer to respond is busy. */
@@ -87,7 +87,7 @@ export class PausedServer implements Sandbox {
   /** A refusal that only a case meets, such as that of a refund, would pass for a bug. @throws Untested */
   readonly resetForCase = async (): Promise<void> => {
     const refusal = this.#refusals.splice(0).find((one) => !this.#usual.has(nameOfRefusal(one)));
-    if (refusal !== undefined) throw new Untested(refusedObstacle(refusal));
+    if (refusal !== undefined) throw new Untested(reasonAfterRefusal(refusal));
     await this.reset();
   };
 

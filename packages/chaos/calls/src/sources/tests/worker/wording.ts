@@ -1,7 +1,7 @@
 import { type DatabaseSwitch, djangoDriverOf, SETTINGS_VARIABLE, type Stop, testedLibraries } from '@qflow/adapters';
 import { type LeftOut, messageOf } from '@qflow/core';
 import { lineFor } from '@qflow/outside';
-import { explain, IN_TRANSACTION, type Obstacle } from '../../../plan/model/untested.ts';
+import { explain, IN_TRANSACTION, type UntestedReason } from '../../../plan/model/untested.ts';
 import type { Message } from './control.ts';
 import type { DroppedAdapter } from './dropped-adapter.ts';
 
@@ -105,7 +105,7 @@ const refusals = {
 
 export const nameOfRefusal = ({ kind, target }: Message<'refused'>): string => `${refusals[kind][0]} ${target}`;
 
-export const refusedObstacle = (refusal: Message<'refused'>): Obstacle => ({
+export const reasonAfterRefusal = (refusal: Message<'refused'>): UntestedReason => ({
   cause: 'refused',
   why: `cases may not repeat ${nameOfRefusal(refusal)}`,
   fix: refusals[refusal.kind][1],
@@ -141,12 +141,12 @@ const declines = {
   'no-fork': ['this system cannot fork the test process', 'Run the tests on Linux.'],
 } as const;
 
-export function declinedObstacle({ cause }: Message<'decline'>): Obstacle {
+export function reasonAfterDecline({ cause }: Message<'decline'>): UntestedReason {
   const [why, fix] = declines[cause];
   return { cause: 'test-setup', why, fix };
 }
 
-export const UNSHARED_TRANSACTION: Obstacle = {
+export const UNSHARED_TRANSACTION: UntestedReason = {
   cause: 'test-setup',
   why: 'it runs inside a transaction of its test, which the tool can share only if pg, Knex, slonik, Sequelize or TypeORM has begun it on PostgreSQL before the request',
   fix: `Give the application a pool, ${COMMIT_IN_TESTS}.`,
@@ -157,14 +157,14 @@ export const SHARED_TRANSACTION: LeftOut = {
   why: 'the tests hand it their transaction, so each request of a case got a new connection, and its nested transactions became real ones',
 };
 
-const NOT_AGAIN: Obstacle = {
+const NOT_AGAIN: UntestedReason = {
   cause: 'test-setup',
   why: 'its test did not send it in the same way when it ran again',
   fix: `Let that test do the same in each run, or ${SKIP}.`,
 };
 
 /** For a request that no worker has reached. @param refusal the guard's last one after cases, in that worker */
-export const missedObstacle = (refusal?: Message<'refused'>): Obstacle =>
+export const reasonAfterMiss = (refusal?: Message<'refused'>): UntestedReason =>
   refusal === undefined
     ? NOT_AGAIN
     : {
@@ -187,7 +187,7 @@ function fixForDial(target: string): string {
   return `Mock that call, or add under "outside": ${line} (docs/testing/outside.md).`;
 }
 
-export const refusedDialObstacle = (target: string): Obstacle => ({
+export const reasonAfterRefusedDial = (target: string): UntestedReason => ({
   cause: 'refused',
   why: `its test failed in a worker, which may not connect to ${target}`,
   fix: fixForDial(target),
@@ -198,13 +198,13 @@ export const refusedDialPart = (target: string): LeftOut => ({
   why: 'only the first run of the tests reaches the outside, so it was refused',
 });
 
-export const failedBehindLandlock = (error: string): Obstacle => ({
+export const failedBehindLandlock = (error: string): UntestedReason => ({
   cause: 'test-setup',
   why: `its test failed with "${error}" in a worker, where native code and other programs cannot connect to your other servers`,
   fix: 'Mock such a call, or give that client the address in DATABASE_URL. If there is none, let the test do the same in each run.',
 });
 
-export const failedCommandObstacle = (summary: string): Obstacle => ({
+export const reasonAfterFailedCommand = (summary: string): UntestedReason => ({
   cause: 'test-setup',
   why: `in a worker's sandbox, the command of the tests ran no test and ${summary}`,
   fix: 'Take the steps that need Docker, a socket or a download out of the command, and run them before.',
@@ -222,11 +222,11 @@ export const replacedPart = ({ kind, name }: Message<'replaced'>): LeftOut =>
   })[kind];
 
 /** The causes are those of traffic, and some fixes are not. */
-export function explainInTests(obstacle: Obstacle): ReturnType<typeof explain> {
-  const { why, fix } = explain(obstacle);
-  switch (obstacle.cause) {
+export function explainInTests(untestedReason: UntestedReason): ReturnType<typeof explain> {
+  const { why, fix } = explain(untestedReason);
+  switch (untestedReason.cause) {
     case 'never-succeeded':
-      return { why: `its tests only got ${obstacle.statuses.join(', ') || 'broken connections'}`, fix };
+      return { why: `its tests only got ${untestedReason.statuses.join(', ') || 'broken connections'}`, fix };
     case 'no-change':
       return { why, fix: `Add a test in which it changes something. If it stores nothing, ${SKIP}.` };
     case 'too-large':

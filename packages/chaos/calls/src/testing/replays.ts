@@ -1,10 +1,10 @@
 import type { TracedCall } from '@qflow/core';
 import type { Change, ForeignKey } from '../instruments/state/stores.ts';
-import type { Point } from '../instruments/trace/call.ts';
+import type { Call } from '../instruments/trace/call.ts';
 import { summaryOf } from '../plan/model/exchange.ts';
 import { footprintOf } from '../plan/model/footprint.ts';
 import { Rows } from '../plan/model/rows.ts';
-import type { Probe } from '../sources/tests/observation.ts';
+import type { Replay } from '../sources/tests/observation.ts';
 import { calls } from './shorthand.ts';
 
 type Cells = { readonly id: number | string } & Readonly<Record<string, unknown>>;
@@ -25,7 +25,7 @@ export const foreignKeys = (...references: readonly string[]): readonly ForeignK
   });
 
 /** The calls of these shapes of SQL, on one connection. */
-export function statements(...shapes: readonly string[]): readonly Point[] {
+export function statements(...shapes: readonly string[]): readonly Call[] {
   const kindOf = (shape: string): TracedCall['kind'] =>
     shape === 'begin' || shape === 'commit' ? shape : shape.startsWith('select') ? 'read' : 'write';
   const short = shapes.map((shape) =>
@@ -44,12 +44,12 @@ interface Given {
 }
 
 /** A POST as its replay on these rows would show it. */
-export function probeOn(rows: Rows, { path, body = '', headers = {}, sql = [], changes = [] }: Given): Probe {
+export function replayOn(rows: Rows, { path, body = '', headers = {}, sql = [], changes = [] }: Given): Replay {
   const params = Object.fromEntries(Array.from(path.matchAll(/\{(\w+)=(.*?)\}/g), ([, name, text]) => [name, text]));
   const route = { template: path.replace(/\?.*/, '').replace(/=.*?\}/g, '}'), params };
   const url = path.replace(/\{\w+=(.*?)\}/g, '$1');
   const invocation = { kind: 'request', method: 'POST', url, headers, body: Buffer.from(body) } as const;
   const made = statements(...sql);
   const footprint = footprintOf({ invocation, route }, made, changes, rows);
-  return { invocation, route, changes, calls: made, footprint, ...summaryOf(made) } as Probe;
+  return { invocation, route, changes, calls: made, footprint, ...summaryOf(made) } as Replay;
 }
