@@ -1,4 +1,4 @@
-import type { Entry, Scenario } from '../instruments/harness/entry.ts';
+import type { PathName, Scenario } from '../instruments/harness/entry.ts';
 import type { Call } from '../instruments/trace/call.ts';
 import type { Step } from './steps.ts';
 import type { Violation } from './violation.ts';
@@ -21,10 +21,14 @@ export interface Attempt {
 }
 
 /** A request of a case, as its findings need it. */
-export interface CaseRequest
-  extends Pick<Entry, 'path' | 'stateFields' | 'lacksResponse' | 'guessedAs' | 'isOfOtherActor'>,
-    Pick<Scenario, 'isOfReader'> {
-  readonly test?: string;
+export interface CaseRequest extends Pick<Scenario, 'isOfReader'> {
+  readonly path?: PathName | undefined;
+  readonly test?: string | undefined;
+  /** The entry is a task, a command or a function, so findings speak of a call. */
+  readonly lacksResponse?: boolean;
+  readonly guessedAs?: string | undefined;
+  readonly isOfOtherActor?: boolean;
+  readonly stateFields?: readonly string[];
   /** Of its entry, whatever its key and value are. It is part of the ids of findings. */
   readonly name: string;
   /** Its name is that of no write endpoint, as with a read or a timer. */

@@ -1,6 +1,7 @@
 import type { TracedCall } from '@qflow/core';
 import type { Noise } from '../instruments/effects/noise.ts';
 import type { Entry, Origin, Read, Reply, Scenario } from '../instruments/harness/entry.ts';
+import { pathOf } from '../instruments/harness/entry.ts';
 import type { Reference, Sampler } from '../instruments/harness/sampler.ts';
 import type { Words } from '../instruments/harness/words.ts';
 import type { Timer } from '../instruments/trace/timers.ts';
@@ -39,10 +40,11 @@ export interface Subject {
 }
 
 /** The name of a subject in the coverage, and in the names of its cases. */
-export const titleOf = ({ name, scenario }: Subject): string => scenario.entries[0]!.path?.title ?? name;
+export const titleOf = ({ name, scenario }: Subject): string => pathOf(scenario.entries[0])?.title ?? name;
 
 /** Two entries that are worth a race. */
 export interface Pair extends Scenario {
+  readonly entries: readonly [Entry, Entry];
   readonly names: readonly [string, string];
   /** The name that its cases leave out. Default: that of its first entry. */
   readonly first?: string;

@@ -87,7 +87,7 @@ export const minorViolation = (excuse: Excuse, mismatch: Mismatch, comparedWith?
 /** One note for each excuse. */
 export const minorIn = ({ minor }: Graded, comparedWith?: string): readonly Violation[] =>
   groupsOf(minor, ({ excuse }) => excuse).map((group) =>
-    minorViolation(group[0]!.excuse, mismatchOf(group.map(({ pair }) => pair)), comparedWith),
+    minorViolation(group[0].excuse, mismatchOf(group.map(({ pair }) => pair)), comparedWith),
   );
 
 export const withEffect = (effect: Effect, violations: readonly Violation[]): readonly Violation[] =>

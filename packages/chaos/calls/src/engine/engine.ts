@@ -1,7 +1,7 @@
 import { caseEvents, hasVerdict, mayStayUntested } from '@qflow/core';
 import { type Subject, titleOf } from '../cases/subject.ts';
 import { NO_TIME } from '../instruments/harness/case-log.ts';
-import { NotServed } from '../instruments/harness/entry.ts';
+import { NotServed, pathOf } from '../instruments/harness/entry.ts';
 import type { Instruments } from '../instruments/harness/instruments.ts';
 import { Unanswered } from '../instruments/harness/outside-calls.ts';
 import { callsOf, entryIn } from '../instruments/harness/sampler.ts';
@@ -59,9 +59,11 @@ class Engine {
   }
 
   #kindsFor({ scenario, hasOnlyPairs, pass }: Subject): readonly Kind[] {
-    if (scenario.entries[0]!.isCommand) return this.#planner.kindsOf(kindsOfCommands, this.#suites);
+    const [entry] = scenario.entries;
+    if (entry.kind === 'command') return this.#planner.kindsOf(kindsOfCommands, this.#suites);
+    const isGuessed = entry.kind === 'call' && entry.guessedAs !== undefined;
     return this.#kinds
-      .filter((one) => scenario.entries[0]!.guessedAs === undefined || one === pairRaces)
+      .filter((one) => !isGuessed || one === pairRaces)
       .filter((one) => !hasOnlyPairs || one === pairRaces || one === redeliveries)
       .filter(({ suites }) => pass === undefined || suites.includes('races') === (pass === 'races'));
   }
@@ -174,10 +176,13 @@ class Engine {
   }
 
   #select<One extends Candidate>(all: readonly One[], subject: Subject) {
-    const { name: endpoint, path } = subject.scenario.entries[0]!;
-    return this.#planner
-      .select(all, this.#source.coverage && titleOf(subject))
-      .map((one) => ({ ...one, subject, result: { ...one.result, ...(path && { endpoint, path: path.id }) } }));
+    const [entry] = subject.scenario.entries;
+    const path = pathOf(entry);
+    return this.#planner.select(all, this.#source.coverage && titleOf(subject)).map((one) => ({
+      ...one,
+      subject,
+      result: { ...one.result, ...(path && { endpoint: entry.name, path: path.id }) },
+    }));
   }
 
   async #candidatesOf(kind: Kind, context: Context) {

@@ -36,5 +36,6 @@ export async function verifyReplay({ sampler, plain }: Context): Promise<void> {
   if (!plain.scenario.origin.isRewound) return;
   const { isWhole, replies } = await repeatAfterRewind(sampler, plain, await sampler.begin(plain.scenario));
   const { entry, response } = replies[0]!;
-  if (!isWhole) throw new Untested({ cause: entry.isCommand ? 'command-differs' : 'stopped-replaying', response });
+  if (!isWhole)
+    throw new Untested({ cause: entry.kind === 'command' ? 'command-differs' : 'stopped-replaying', response });
 }

@@ -61,7 +61,7 @@ function adviceOnGuesses({ requests = [] }: Occurrence): string | undefined {
 }
 
 const wordsOfCommand = (occurrence: Occurrence) =>
-  occurrence.subject?.scenario.entries[0]?.isCommand && !isRace(occurrence)
+  occurrence.subject?.scenario.entries[0].kind === 'command' && !isRace(occurrence)
     ? ruleOf(occurrence.violation).ofCommand?.(phrasesOf(occurrence))
     : undefined;
 

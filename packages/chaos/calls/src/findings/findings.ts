@@ -2,6 +2,7 @@ import { type CaseFinding, caseEvents, consequences, joinedDamage, joinedPairing
 import type { Attempt } from '../cases/case.ts';
 import { condensed } from '../cases/steps.ts';
 import { causeOf, type Violation } from '../cases/violation.ts';
+import { type Entry, isRecordedWrite } from '../instruments/harness/entry.ts';
 import type { Instruments } from '../instruments/harness/instruments.ts';
 import { WAITS } from '../instruments/trace/waits.ts';
 import { groupOf } from './cause.ts';
@@ -154,9 +155,10 @@ export class Findings {
     const told = withoutNoise(occurrence);
     const meaning = { ...diagnose(occurrence), ...forGate(occurrence) };
     const group = groupOf(occurrence, meaning);
-    const senders = [...(occurrence.subject?.scenario.entries ?? []), ...(occurrence.requests ?? [])];
-    const hasResponses = senders.some(({ lacksResponse }) => !lacksResponse);
-    const tests = distinct(senders.flatMap(({ test }) => test || []));
+    const entries: readonly Entry[] = occurrence.subject?.scenario.entries ?? [];
+    const { requests = [] } = occurrence;
+    const hasResponses = entries.some(({ kind }) => kind !== 'call') || requests.some((one) => !one.lacksResponse);
+    const tests = distinct([...entries.filter(isRecordedWrite), ...requests].flatMap(({ test }) => test || []));
     return {
       type: 'finding',
       id: idOf(occurrence),

@@ -3,6 +3,7 @@ import type { Case } from '../cases/case.ts';
 import type { Step } from '../cases/steps.ts';
 import type { Subject } from '../cases/subject.ts';
 import type { RuleName, Violation } from '../cases/violation.ts';
+import { pathOf } from '../instruments/harness/entry.ts';
 import { type Call, hasData } from '../instruments/trace/call.ts';
 
 /** A violation in the attempt of a case. */
@@ -24,8 +25,10 @@ export const operationsOf = ({ requests = [] }: Occurrence): readonly string[] =
 
 /** The recorded path of a case, and the other request in it. */
 export function pairingOf({ subject, requests = [] }: Pick<Occurrence, 'subject' | 'requests'>): Pairing | undefined {
-  const { name, path } = subject?.scenario.entries[0] ?? {};
-  if (name === undefined || path?.id === undefined) return undefined;
+  const entry = subject?.scenario.entries[0];
+  const path = entry && pathOf(entry);
+  if (entry === undefined || path?.id === undefined) return undefined;
+  const { name } = entry;
   const own =
     requests.find((one) => one.name === name && one.path?.id === path.id) ?? requests.find((one) => one.name === name);
   const partner = requests.find((one) => one.name !== name || (one.path !== undefined && one.path !== own?.path));

@@ -40,7 +40,7 @@ export const blindJobs: Kind<AtCall<{ pair: number }>, { overtaken: readonly Ove
     const overtaken: Overtaken[] = [];
     const hasJob = callsOf(plain).some(isJob) && !requester.gateBefore(entryIn(plain));
     for (const pair of (hasJob && subject.followUps?.()) || []) {
-      if (!pair.entries[1]!.follows || requester.gateBefore(pair.entries[1]!)) continue;
+      if (!pair.entries[1].follows || requester.gateBefore(pair.entries[1])) continue;
       const serial = await sampler.reference(pair, [0, 1], 2);
       const written = writtenBy(callsOf(serial, 1).filter(({ isOfJob }) => !isOfJob));
       const point = callsOf(serial).findLast(

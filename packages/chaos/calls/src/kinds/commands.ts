@@ -19,7 +19,7 @@ function withYieldingRun(orders: Orders): Orders {
     const usual = orders.expected();
     return { ...usual, endings: usual.endings.map(yielded) };
   }
-  return orders.entries.every(({ isCommand }) => isCommand) ? { ...orders, expected } : orders;
+  return orders.entries.every(({ kind }) => kind === 'command') ? { ...orders, expected } : orders;
 }
 
 const races: typeof pairRaces = {

@@ -33,7 +33,7 @@ export const heldReads: Kind<AtCall<{ held: number }>, { heldReads: readonly Hel
   async learn({ subject, plain, sampler, recorder, requester }) {
     const all: HeldRead[] = [];
     for (const read of requester.gateBefore(entryIn(plain)) ? [] : (subject.readsBeside?.() ?? [])) {
-      const scenario = { ...plain.scenario, entries: [entryIn(plain), read] };
+      const scenario = { ...plain.scenario, entries: [entryIn(plain), read] as const };
       const { send } = await sampler.begin(scenario);
       // A case reads before its hold too, which may fill a cache.
       if ((await send(1)).meaning !== 'ok') continue;
@@ -79,7 +79,7 @@ async function race(context: Context, scenario: Scenario, point: Call): Promise<
   const script = new Script(context, words).request(1, request).calls(1);
   const write = execution.send(0);
   write.catch(() => undefined);
-  const { quietMs } = await requester.profileOf(scenario.entries[0]!);
+  const { quietMs } = await requester.profileOf(scenario.entries[0]);
   const isDone = (): boolean => replies[0] !== undefined && requester.areJobsDone([replies[0]]);
   await script.hold(
     1,

@@ -20,7 +20,7 @@ export const jobRaces: Kind<RaceSpec, { followUps: readonly Orders[] }> = {
     const { subject, plain } = context;
     const all = plain.scenario.origin.isRewound && callsOf(plain).some(isJob) ? (subject.followUps?.() ?? []) : [];
     const pairs = all
-      .filter(({ entries }) => entries[1]!.follows)
+      .filter(({ entries }) => entries[1].follows)
       .map((pair) => ({ ...pair, isOptional: true, whyNot: () => whyNot(context, pair) }));
     return { followUps: await learnPairs(context, pairs) };
   },

@@ -5,7 +5,7 @@ import { compared } from '../cases/violation.ts';
 import { linesIn } from '../instruments/effects/compare.ts';
 import type { Line } from '../instruments/effects/masks.ts';
 import { isSent } from '../instruments/effects/roles.ts';
-import { type Entry, NotServed } from '../instruments/harness/entry.ts';
+import { type Entry, isRecordedWrite, isRetried, NotServed, redeliveryOf } from '../instruments/harness/entry.ts';
 import type { Execution } from '../instruments/harness/execution.ts';
 import { callsOf, entryIn, type Reference } from '../instruments/harness/sampler.ts';
 import type { Context } from './attempts/context.ts';
@@ -31,10 +31,12 @@ export const redeliveries: Kind<CaseSpec & { delivery: number }, { deliveries: r
   needs: [],
   async learn(context) {
     const { subject, plain } = context;
-    const { redelivery, isRetried, test } = entryIn(plain);
-    const deliveries: Delivery[] = redelivery && !isRetried && !subject.hasOnlyPairs ? [{ usual: plain }] : [];
-    for (const followUp of ((redelivery ?? test) && subject.followUps?.()) || [])
-      if (followUp.entries[0]!.redelivery) deliveries.push(...(await deliveriesIn(context, followUp)));
+    const entry = entryIn(plain);
+    const isEvent = redeliveryOf(entry) !== undefined;
+    const isOfTest = isRecordedWrite(entry) && entry.test !== undefined;
+    const deliveries: Delivery[] = isEvent && !isRetried(entry) && !subject.hasOnlyPairs ? [{ usual: plain }] : [];
+    for (const followUp of ((isEvent || isOfTest) && subject.followUps?.()) || [])
+      if (redeliveryOf(followUp.entries[0])) deliveries.push(...(await deliveriesIn(context, followUp)));
     return { deliveries };
   },
   plan: ({ deliveries = [] }) =>
@@ -64,7 +66,7 @@ async function deliveriesIn({ sampler, requester, log }: Context, followUp: Foll
   try {
     // A receiver that fetches the present state relies on its provider, and a mock has not heard of the user's request.
     const asksProvider = (await requester.profileOf(first)).calls.some(({ http, kind }) => http && kind === 'read');
-    if (asksProvider && !second.redelivery) return [];
+    if (asksProvider && !redeliveryOf(second)) return [];
     all.push({
       later,
       usual: await sampler.reference(
@@ -73,7 +75,7 @@ async function deliveriesIn({ sampler, requester, log }: Context, followUp: Foll
         2,
       ),
     });
-    if (second.redelivery && (afterFirst || !second.follows))
+    if (redeliveryOf(second) && (afterFirst || !second.follows))
       all.push({
         later,
         isSwapped: true,

@@ -21,11 +21,11 @@ export const refusedLogins: Kind<AtCall> = {
   breaks: 'connections',
   plan: ({ calls }) =>
     groupsOf(calls, linkOf).map(([point]) => ({
-      call: `${linkOf(point!)}: a new connection`,
+      call: `${linkOf(point)}: a new connection`,
       fault: 'refused',
-      point: point!,
+      point: point,
       rank: 7,
-      whenBrief: { quota: { of: `logins ${linkOf(point!)}`, most: 1, isForRun: true } },
+      whenBrief: { quota: { of: `logins ${linkOf(point)}`, most: 1, isForRun: true } },
     })),
   caseOf: ({ point }, context) => ({
     async attempt() {

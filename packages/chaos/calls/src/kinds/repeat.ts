@@ -1,4 +1,5 @@
 import type { Attempt, CaseSpec } from '../cases/case.ts';
+import { isRetried } from '../instruments/harness/entry.ts';
 import { entryIn } from '../instruments/harness/sampler.ts';
 import { requestOf } from './attempts/request.ts';
 import { quotaOfFaults } from './call-faults.ts';
@@ -26,7 +27,7 @@ async function sendTwice(context: FaultContext): Promise<Attempt> {
   const steps = [...(await sendAndRest(context, execution)), ...(await sendAndRest(context, execution))];
   const { whole, grader } = model.expected();
   const violations = await verifier.untilRight(async () =>
-    entryIn(plain).isRetried
+    isRetried(entryIn(plain))
       ? judgeRepeats(grader.grade(whole, sampler.linesOf(await execution.observe())), grader)
       : [],
   );

@@ -32,11 +32,11 @@ export const unansweredCall: Kind<AtCall, { isUnfit: boolean }> = {
   }),
   plan: ({ calls, isUnfit }) =>
     groupsOf(isUnfit ? [] : calls.filter(isOutside), keyOf).map(([point]) => ({
-      call: nameOfCall(point!),
+      call: nameOfCall(point),
       fault: 'no answer',
-      point: point!,
+      point: point,
       rank: 5,
-      quota: { of: `unanswered ${keyOf(point!)} ${point!.isOfJob}`, most: 2, isForRun: true },
+      quota: { of: `unanswered ${keyOf(point)} ${point.isOfJob}`, most: 2, isForRun: true },
     })),
   caseOf: ({ point }, context) => ({
     requests: [requestOf(context)],

@@ -108,7 +108,7 @@ const swappedCells = (text: string, changes: readonly Change[]): readonly string
     changes.filter(({ before }) => before?.startsWith('{')),
     ({ table }) => table,
   ).flatMap((rows) => {
-    const [one, other] = [rows[0]!, rows.at(-1)!].map(({ before }) => JSON.parse(before!));
+    const [one, other] = [rows[0], rows.at(-1)!].map(({ before }) => JSON.parse(before!));
     return Object.keys(one)
       .flatMap((column) => withSwapped(text, String(one[column]), String(other[column])) ?? [])
       .slice(0, 1);

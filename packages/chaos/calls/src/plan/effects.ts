@@ -63,7 +63,7 @@ export class Effects {
       ),
     ]);
     this.habits = groupsOf(ofReads, String)
-      .flatMap((same) => (same.length > Math.max(1, reads.length / 2) ? same[0]! : []))
+      .flatMap((same) => (same.length > Math.max(1, reads.length / 2) ? same[0] : []))
       .sort();
     this.#parts = new Map(
       [...all].map(([one, parts]) => [one, parts.filter((part) => !this.habits.includes(textOf(part)))]),
@@ -110,7 +110,7 @@ export function writtenBy(exchanges: readonly Exchange[], hasDatabase: boolean):
     .flatMap(partsOfChange)
     .filter(({ verb, time }) => verb !== 'calls' && time !== 'moved')
     .map(({ change: { table, after }, column }) => ({ table, ...(column && after?.startsWith('{') && { column }) }));
-  return groupsOf(written, (one) => JSON.stringify(one)).map(([first]) => first!);
+  return groupsOf(written, (one) => JSON.stringify(one)).map(([first]) => first);
 }
 
 const isUpdate = ({ before, after }: Change): boolean => before !== undefined && after !== undefined;

@@ -36,7 +36,7 @@ const writtenByMost = (exchanges: readonly Exchange[]): readonly string[] =>
   groupsOf(
     exchanges.flatMap(({ writes }) => writes),
     String,
-  ).flatMap((same) => (same.length > exchanges.length / 2 ? same[0]! : []));
+  ).flatMap((same) => (same.length > exchanges.length / 2 ? same[0] : []));
 
 /** Exchanges in their order, with their meaning. */
 export class Traffic {
@@ -79,7 +79,7 @@ export class Traffic {
     const onlyQueries = (group: readonly Exchange[]): boolean =>
       group.some((one) => this.#onlyQueries(one)) &&
       group.every((one) => this.#onlyQueries(one) || (!isSuccess(one) && !one.gap && one.changes.length === 0));
-    this.queries = groups.filter(onlyQueries).map(([first]) => first!.endpoint);
+    this.queries = groups.filter(onlyQueries).map(([first]) => first.endpoint);
     this.endpoints = groups
       .filter((group) => !onlyQueries(group))
       .map((group) => this.#endpointFrom(group))
@@ -123,7 +123,7 @@ export class Traffic {
       Math.abs(place - write.place) / (NEAR + 1);
     const next = near.find(({ place }) => place > write.place) ?? [];
     const best = near.filter((one) => scoreOf(one) > 0).sort((one, other) => scoreOf(other) - scoreOf(one))[0] ?? [];
-    return groupsOf([next, best].flat(), ({ endpoint }) => endpoint).map(([first]) => first!);
+    return groupsOf([next, best].flat(), ({ endpoint }) => endpoint).map(([first]) => first);
   }
 
   #isWrittenByReads(table: string): boolean {

@@ -115,7 +115,7 @@ export function jobsOf(plan: Plan, past: Past = NO_PAST): readonly Job[] {
 
   const placeOf = ({ sample, at }: Job): string => `${sample.place} ${at.place}`;
   return groupsOf([...own, ...ofPairings, ...ofCrossTestPairs, ...ofTurned], placeOf).map((parts) => ({
-    ...parts[0]!,
+    ...parts[0],
     pairings: parts.flatMap(({ pairings }) => pairings),
     borrowings: parts.flatMap(({ borrowings }) => borrowings),
   }));

@@ -48,7 +48,7 @@ export class Usage {
   constructor(requests: readonly Use[]) {
     const calling = requests.filter(({ statements }) => statements.length > 0);
     this.#uses = groupsOf(calling, ({ endpoint }) => endpoint).map((same) => ({
-      ...same[0]!,
+      ...same[0],
       statements: [
         ...new Map(
           same.flatMap(({ statements }) => statements.map((one) => [`${one.verb} ${one.shape}`, one] as const)),
@@ -63,7 +63,7 @@ export class Usage {
       (same.length >= MANY && same.length > this.#uses.length / 2);
     this.#commonUpdates = groupsOf(updates, ({ statement }) => statement.shape)
       .filter(isCommon)
-      .map(([first]) => first!.statement);
+      .map(([first]) => first.statement);
   }
 
   /** The noise among the changes of these requests. */
@@ -73,13 +73,13 @@ export class Usage {
       changes.filter(isNewRow).map((entry) => ({ entry, isVersion: changes.some((one) => isCopyOf(entry, one)) })),
     );
     const logs = groupsOf(added, ({ entry }) => entry.table).filter((all) => {
-      const { table } = all[0]!.entry;
+      const { table } = all[0].entry;
       const rows = all.map(({ entry }) => rowIn(entry.after));
       return !this.#isAddedUp(table) && (all.some(({ isVersion }) => isVersion) || this.#isLog(table, rows));
     });
     return {
-      stamps: groupsOf(stamps, (one) => JSON.stringify(one)).map(([first]) => first!),
-      logs: logs.map(([first]) => first!.entry.table),
+      stamps: groupsOf(stamps, (one) => JSON.stringify(one)).map(([first]) => first),
+      logs: logs.map(([first]) => first.entry.table),
       edited: [...new Set(this.#uses.flatMap(editedBy))],
     };
   }

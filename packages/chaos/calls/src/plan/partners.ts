@@ -93,5 +93,5 @@ function nearestOfEach({ traffic }: Observed, all: readonly Pairing[]): readonly
   const ranked = all.toSorted(
     (one, other) => isApart(one) - isApart(other) || ranks.get(one.at)! - ranks.get(other.at)!,
   );
-  return groupsOf(ranked, ({ key }) => key).map(([first]) => first!);
+  return groupsOf(ranked, ({ key }) => key).map(([first]) => first);
 }

@@ -84,7 +84,7 @@ export class Paths {
   #pathsOf(endpoint: Endpoint, effects: EffectsOf): readonly Path[] {
     const all = endpoint.writes.filter((one) => effects.of(one) !== undefined);
     const groups = groupsOf(all, (one) => effects.of(one))
-      .map((writes) => ({ writes, effect: effects.of(writes[0]!) }))
+      .map((writes) => ({ writes, effect: effects.of(writes[0]) }))
       .filter(
         ({ writes, effect }, _, { length }) =>
           effect !== '' || length === 1 || writes.some((one) => this.#samples.isNeeded(one)),

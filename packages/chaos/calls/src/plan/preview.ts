@@ -46,7 +46,7 @@ export function previewOf(observed: Observed, plan: Plan, options: Options) {
     ({ cause, path }) => cause !== 'not-selected' || jobs.some((job) => job.path === path),
   );
   const endpoints = groupsOf(shown, ({ planned }) => planned.endpoint.name).toSorted(([one], [other]) =>
-    one!.planned.endpoint.name < other!.planned.endpoint.name ? -1 : 1,
+    one.planned.endpoint.name < other.planned.endpoint.name ? -1 : 1,
   );
   const width = Math.max(...shown.map(({ planned }) => planned.endpoint.name.length));
   const { cases, ms } = sumOf([...jobs.map(({ forecast }) => forecast), ...others]);

@@ -15,11 +15,11 @@ export const pathIdOf = (command: string): string => digestOf(titleOfCommand(com
 export function commandEntry({ commands }: Instruments, command: string, origin: Origin): Entry {
   const name = titleOfCommand(command);
   const entry: Entry = {
+    kind: 'command',
     name,
     origin,
     path: { title: name, id: pathIdOf(command) },
     effect: 'write',
-    isCommand: true,
     async invoke(): Promise<CommandReply> {
       const { exitCode, error, timeoutMs } = await commands.run(command);
       const end = exitCode === null ? 'killed' : `exit code ${exitCode}`;

@@ -1,11 +1,11 @@
 import { allHolesOf, canSend, type ItemOperation, sendSingle, showsPromised, type Use } from '@qflow/systems';
-import type { Entry, Reply } from '../../instruments/harness/entry.ts';
+import type { Entry, OperationEntry, Reply } from '../../instruments/harness/entry.ts';
 import type { Instruments } from '../../instruments/harness/instruments.ts';
 import { httpStatus } from './http.ts';
 import { tokensIn } from './tokens.ts';
 
 /** A written operation, or its read. Its placeholders take the fields of an item. */
-export interface OperationEntry extends Entry {
+export interface ItemEntry extends OperationEntry {
   readonly operation: ItemOperation;
   /** `shared`: that of the first entry. `existing`: that of the item's last operation. Absent: its own. */
   readonly key?: 'shared' | 'existing';
@@ -19,7 +19,7 @@ export interface OperationReply extends Reply {
   readonly count: number;
 }
 
-/** @param reply of an `OperationEntry` */
+/** @param reply of an `ItemEntry` */
 export const useIn = (reply: Reply): Use => (reply as OperationReply).use;
 
 type Request = 'write' | 'read' | 'count';

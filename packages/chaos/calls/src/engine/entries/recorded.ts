@@ -2,7 +2,14 @@ import { randomUUID } from 'node:crypto';
 import { HEADERS } from '@qflow/adapters';
 import type { Json } from '@qflow/checkers';
 import { excerptOf } from '@qflow/host/secrets';
-import type { Entry, Reply, State } from '../../instruments/harness/entry.ts';
+import type {
+  Entry,
+  RecordedCall,
+  RecordedRead,
+  RecordedRequest,
+  Reply,
+  State,
+} from '../../instruments/harness/entry.ts';
 import type { Instruments } from '../../instruments/harness/instruments.ts';
 import { type HttpRequest, type HttpResponse, jsonIn } from '../../instruments/http/message.ts';
 import { replay } from '../../instruments/http/replay.ts';
@@ -42,7 +49,7 @@ function endOfCall(response: HttpResponse | undefined): string {
 /** Sends the same bytes each time. No description names its refusals, so any other response leaves its outcome unknown. */
 export function recordedEntry(
   instruments: Instruments,
-  given: Omit<Entry, 'invoke'>,
+  given: Omit<RecordedRequest, 'invoke'> | Omit<RecordedCall, 'invoke'> | Omit<RecordedRead, 'invoke'>,
   request: HttpRequest & Partial<Invocation>,
   accepts: (response: HttpResponse) => boolean,
   onAccepted?: (response: HttpResponse, state: State) => Pick<Reply, 'progress'>,
@@ -87,8 +94,8 @@ export function recordedEntry(
         entry,
         outcome,
         request: excerpt,
-        response: given.lacksResponse ? endOfCall(response) : response ? excerptOf(response) : 'no response',
-        raised: response && given.lacksResponse ? raisedIn(response) : undefined,
+        response: given.kind === 'call' ? endOfCall(response) : response ? excerptOf(response) : 'no response',
+        raised: response && given.kind === 'call' ? raisedIn(response) : undefined,
         comesAgain: comesAgain(response),
         isDropped: outcome !== 'accepted' && isDropped(response),
         hasToken: response && outcome === 'accepted' && hasNewToken(response, request),

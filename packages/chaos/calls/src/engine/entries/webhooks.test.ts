@@ -2,7 +2,7 @@ import type { Application } from '@qflow/systems';
 import { expect, test } from 'vitest';
 import { receiver } from '../../testing/actors.ts';
 import { simulate } from '../../testing/simulate.ts';
-import { redeliveryOf } from './webhooks.ts';
+import { detectRedelivery } from './webhooks.ts';
 
 const application = { requests: { redelivered: ['PUT /events/*'] } } as Application;
 
@@ -14,7 +14,7 @@ test.each([
   ['DELETE /webhooks/*', [], undefined],
   ['POST /hookahs', [], undefined],
 ])('%s with %j is %s', (name, headers, redelivery) => {
-  expect(redeliveryOf(application, [name], headers)).toBe(redelivery);
+  expect(detectRedelivery(application, [name], headers)).toBe(redelivery);
 });
 
 test('a name that matches no request gets a warning', async () => {

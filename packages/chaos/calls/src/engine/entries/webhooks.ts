@@ -1,5 +1,5 @@
 import type { Application } from '@qflow/systems';
-import type { Entry } from '../../instruments/harness/entry.ts';
+import type { Redelivery } from '../../instruments/harness/entry.ts';
 import type { Instruments } from '../../instruments/harness/instruments.ts';
 import { matchesEndpoint } from '../../instruments/http/routes.ts';
 
@@ -10,11 +10,11 @@ const ofHeader = /signature|hmac|webhook|^svix-|-(delivery|event)(-id)?$|^ce-id$
  * Whether the sender of a request repeats it. A login marks an API that only manages webhooks.
  * @param names those by which `redelivered` may know it, the last with its method and its path
  */
-export function redeliveryOf(
+export function detectRedelivery(
   { requests }: Pick<Application, 'requests'>,
   names: readonly string[],
   headers: readonly string[],
-): Entry['redelivery'] {
+): Redelivery | undefined {
   if (names.some((name) => matchesEndpoint(requests.redelivered ?? [], name))) return 'declared';
   const route = names.at(-1)!;
   if (!route.startsWith('POST ')) return undefined;

@@ -14,7 +14,7 @@ import type { Instruments } from '../../instruments/harness/instruments.ts';
 import type { Words } from '../../instruments/harness/words.ts';
 import { filesIn } from '../../instruments/state/files.ts';
 import { httpStatus } from '../entries/http.ts';
-import { type OperationEntry, sendUse } from '../entries/operation.ts';
+import { type ItemEntry, sendUse } from '../entries/operation.ts';
 import { deployAnew, deploymentOrigin } from './deployment.ts';
 
 interface Options {
@@ -24,7 +24,7 @@ interface Options {
 }
 
 /** Takes a fresh item through the operations of a prefix. */
-export function itemOrigin(instruments: Instruments, prefix: readonly OperationEntry[], options: Options = {}): Origin {
+export function itemOrigin(instruments: Instruments, prefix: readonly ItemEntry[], options: Options = {}): Origin {
   const { run, requester, processes } = instruments;
   const { isCached = false, sharedPrefix } = options;
   const listFiles = () => (isCached ? filesIn(processes.dataDirectories) : []);
@@ -33,7 +33,7 @@ export function itemOrigin(instruments: Instruments, prefix: readonly OperationE
     makesItem: prefix.length > 0,
     fresh: () => deploymentOrigin(instruments, itemOrigin(instruments, prefix, { sharedPrefix: 0 })),
     renew: run.cluster.firstStart && (() => deployAnew(instruments)),
-    async restore(entries: readonly OperationEntry[]) {
+    async restore(entries: readonly ItemEntry[]) {
       const [words, earlier] = [requester.newWords(), new Set(listFiles())];
       const own = await prepare(instruments, prefix, words, undefined, entries[0]);
       const isApart = sharedPrefix !== undefined && entries.length > 1 && entries[1]!.effect !== 'read';
@@ -48,7 +48,7 @@ export function itemOrigin(instruments: Instruments, prefix: readonly OperationE
   };
 }
 
-export function newUse({ operation }: OperationEntry, words: Words, label: string, after?: Use): Use {
+export function newUse({ operation }: ItemEntry, words: Words, label: string, after?: Use): Use {
   const key = words.key(label);
   return useOf(operation, key, words.value(key, label), after);
 }
@@ -60,7 +60,7 @@ export function newUse({ operation }: OperationEntry, words: Words, label: strin
  */
 export async function prepare(
   instruments: Instruments,
-  prefix: readonly OperationEntry[],
+  prefix: readonly ItemEntry[],
   words: Words,
   shared?: readonly Use[],
   next?: Entry,
@@ -71,7 +71,8 @@ export async function prepare(
   await deferral.finish();
   for (const entry of prefix.slice(uses.length)) {
     const follower = prefix[uses.length + 1] ?? next;
-    const gate = follower?.parent === entry ? requester.gateBefore(follower) : undefined;
+    const gate =
+      follower?.kind === 'operation' && follower.parent === entry ? requester.gateBefore(follower) : undefined;
     const use = newUse(entry, words, `${shared ? 'other ' : ''}${entry.name}`, uses.at(-1));
     const send = () => requester.send(() => sendUse(instruments, entry, use, 'write'));
     await recorder.begin();
@@ -97,13 +98,13 @@ interface Made {
 export class Item implements State {
   readonly words: Words;
   readonly #instruments: Instruments;
-  readonly #entries: readonly OperationEntry[];
+  readonly #entries: readonly ItemEntry[];
   readonly #made: Made;
   readonly #uses: Use[] = [];
   /** The newest record that can be read before any entry has run. */
   readonly #readable: Use | undefined;
 
-  constructor(instruments: Instruments, entries: readonly OperationEntry[], made: Made) {
+  constructor(instruments: Instruments, entries: readonly ItemEntry[], made: Made) {
     const { own, other } = made;
     [this.#instruments, this.#entries, this.#made, this.words] = [instruments, entries, made, made.words.copy()];
     for (const [lane, { operation, key: whose, value: isShared }] of entries.entries()) {

@@ -6,11 +6,11 @@ import type { Traffic } from '../../plan/endpoints.ts';
 import { isDeletion } from '../../plan/model/endpoint-names.ts';
 import type { Exchange, Verdict } from '../../plan/model/exchange.ts';
 import { verdictOf } from '../../plan/model/exchange.ts';
-import { addressOfRead, fieldsOf, lacksResponse } from '../../plan/model/invocation.ts';
+import { addressOfRead, fieldsOf, type Invocation, lacksResponse } from '../../plan/model/invocation.ts';
 import { idsIn, withNewIds } from '../../plan/model/new-ids.ts';
 import { withRetryJob } from '../entries/deliveries.ts';
 import { recordedEntry, sendRecorded } from '../entries/recorded.ts';
-import { redeliveryOf, routeOf } from '../entries/webhooks.ts';
+import { detectRedelivery, routeOf } from '../entries/webhooks.ts';
 import { checkpointOrigin } from '../origins/checkpoint.ts';
 import type { Replayable } from './replayable.ts';
 
@@ -36,6 +36,15 @@ function pollAfter(write: Exchange, { exchanges, isRead }: Traffic): Exchange | 
   return groupsOf(later.slice(0, end < 0 ? undefined : end).filter(isRead), ({ invocation }) =>
     addressOfRead(invocation),
   ).toSorted((one, other) => scoreOf(other) - scoreOf(one))[0]?.[0];
+}
+
+function kindOf(invocation: Invocation) {
+  if (!lacksResponse(invocation)) return { kind: 'request' } as const;
+  return {
+    kind: 'call',
+    bringsWork: invocation.kind === 'task' && Object.keys(fieldsOf(invocation)).length > 0,
+    guessedAs: invocation.isGuessed ? invocation.name : undefined,
+  } as const;
 }
 
 /** Turns recorded requests into entries. */
@@ -67,11 +76,11 @@ export class Replayer {
       one.changes.some(({ after }) => after === undefined) && traffic.isWrite(one);
     const reads = traffic.exchanges.filter((one) => traffic.isRead(one) && !paths.isSkipped(one) && !removes(one));
     const distinct = groupsOf(reads, ({ invocation }) => addressOfRead(invocation));
-    return groupsOf(distinct, ([first]) => first!.endpoint)
+    return groupsOf(distinct, ([first]) => first.endpoint)
       .flatMap((all) =>
         all.map((same, round) => ({
           round,
-          ...this.#readFrom(same[0]!),
+          ...this.#readFrom(same[0]),
           touches: [...new Set(same.flatMap(({ touches }) => touches))],
         })),
       )
@@ -109,7 +118,12 @@ export class Replayer {
     };
     // A missing item is an answer too.
     const accepts = (response: HttpResponse) => response.status === 404 || acknowledges(SUCCESS, verdictOf(response));
-    return recordedEntry(this.#recording.instruments, { effect: 'read', ...given }, read.invocation, accepts);
+    return recordedEntry(
+      this.#recording.instruments,
+      { kind: 'read', effect: 'read', ...given },
+      read.invocation,
+      accepts,
+    );
   }
 
   #readFrom({ endpoint, invocation }: Exchange): Read {
@@ -145,6 +159,7 @@ export class Replayer {
     const usual = traffic.isWrite(exchange) ? exchange.response : (sample?.response ?? SUCCESS);
     const reads = traffic.readsOf(exchange);
     const given = {
+      ...kindOf(invocation),
       name,
       test: exchange.test,
       path: { title, id: paths.of(exchange)?.id },
@@ -153,13 +168,10 @@ export class Replayer {
       isRetried: Object.keys(request.headers).some((header) => header.includes('idempoten')),
       hasJobs: sample === undefined || exchanges.some((one) => one.hasJobs),
       silentMs: exchanges.reduce((most, { silentMs = 0 }) => Math.max(most, silentMs), 0),
-      lacksResponse: lacksResponse(invocation),
-      bringsWork: invocation.kind === 'task' && Object.keys(fieldsOf(invocation)).length > 0,
       isOfOtherActor: invocation.actor !== undefined,
-      guessedAs: invocation.isGuessed ? invocation.name : undefined,
       redelivery: invocation.isRedelivered
         ? 'declared'
-        : redeliveryOf(
+        : detectRedelivery(
             instruments.application,
             [routeOf(request.method, request.url), name],
             Object.keys(request.headers),

@@ -1,6 +1,6 @@
 import { groupsOf } from '@qflow/core';
 import type { FollowUp, Pair, Subject, TwoItems } from '../../cases/subject.ts';
-import { alone, NotServed, type Read } from '../../instruments/harness/entry.ts';
+import { alone, type Entry, NotServed, type Read } from '../../instruments/harness/entry.ts';
 import { callsOf } from '../../instruments/harness/sampler.ts';
 import { hasData, queriesOf } from '../../instruments/trace/call.ts';
 import type { Outline } from '../../kinds/kind.ts';
@@ -45,7 +45,8 @@ export class Subjects {
     const name = sample.endpoint;
     const { exchanges = [sample] } = this.#recording.traffic.endpointOf(sample) ?? {};
     const replayer = this.#replayer;
-    const scenario = alone(replayer.entryOf(sample));
+    const entry = replayer.entryOf(sample);
+    const scenario = alone(entry);
     const others = () => this.pairsOf(requestPairs);
     return {
       name,
@@ -54,8 +55,7 @@ export class Subjects {
       noise: this.#recording.noise,
       verify: () => controlReplays(this.#recording, scenario, sample, this.#dropsReads ? replayer.drop : undefined),
       async *pairs() {
-        const { origin, entries } = scenario;
-        yield { names: [name, 'its duplicate'], origin, entries: [...entries, ...entries], held: [0] };
+        yield { names: [name, 'its duplicate'], origin: entry.origin, entries: [entry, entry], held: [0] };
         yield* others();
       },
       followUps: () => this.#followUpsOf(sample),
@@ -101,18 +101,17 @@ export class Subjects {
       .sort(byRelevance);
     return groupsOf(all, ({ first, second }) => `${titleOf(first)} ${titleOf(second)}`)
       .slice(0, MOST.followUps)
-      .map(([nearest]) => {
-        const { first, second, isNew } = nearest!;
+      .map(([{ first, second, isNew }]) => {
         const entries = [
           replayer.entryOf(first),
           isNew ? replayer.followerOf(second, first) : replayer.entryOf(second),
-        ];
+        ] as const;
         const names = [first.endpoint, `the next ${titleOf(second)}`] as const;
         return {
           names,
           entries,
-          origin: entries[0]!.origin,
-          afterFirst: entries[1]!.origin,
+          origin: entries[0].origin,
+          afterFirst: entries[1].origin,
           held: [0],
         };
       });
@@ -140,14 +139,16 @@ export class Subjects {
   #twoItemsOf(write: Write, own: Exchange, other: Exchange): TwoItems {
     const { instruments } = this.#recording;
     const replayer = this.#replayer;
-    const entries = [own, other].map((read) => replayer.readOf(read, write));
+    const ofOwn = replayer.readOf(own, write);
+    const ofOther = replayer.readOf(other, write);
+    const later = other.place > own.place ? ofOther : ofOwn;
     return {
       name: own.endpoint,
       subject: own.endpoint,
       async fresh() {
-        const state = await entries[Number(other.place > own.place)]!.origin.restore(entries);
-        const [read, readOther] = entries.map((one) => () => instruments.requester.send(() => one.invoke(state, 0)));
-        return { words: state.words, held: read!, read: read!, readOther: readOther! };
+        const state = await later.origin.restore([ofOwn, ofOther]);
+        const send = (entry: Entry) => () => instruments.requester.send(() => entry.invoke(state, 0));
+        return { words: state.words, held: send(ofOwn), read: send(ofOwn), readOther: send(ofOther) };
       },
     };
   }
@@ -175,11 +176,11 @@ export class Subjects {
     const copy: string | undefined = COPIES[why as Copy];
     const one = nameOf(first);
     const other = copy === undefined ? nameOf(second) : `${copy}${isAtLimit ? ' at the limit' : ''}`;
-    const entries = [this.#replayer.entryOf(first), this.#replayer.entryOf(second, first)];
+    const entries = [this.#replayer.entryOf(first), this.#replayer.entryOf(second, first)] as const;
     return {
       names: [one, one === other ? `another ${other}` : other],
       first: one,
-      origin: entries[0]!.origin,
+      origin: entries[0].origin,
       entries,
       held: copy === undefined ? [0, 1] : [0],
       isAtLimit,
@@ -223,5 +224,5 @@ export function readsBeside({ traffic, paths }: Replayable, write: Write): reado
     .sort((one, other) => Math.abs(one.place - write.place) - Math.abs(other.place - write.place));
   return groupsOf(reads, ({ endpoint }) => endpoint)
     .slice(0, MOST.heldReads)
-    .map(([nearest]) => nearest!);
+    .map(([nearest]) => nearest);
 }

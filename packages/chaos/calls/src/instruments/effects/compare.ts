@@ -94,7 +94,7 @@ export function differencesOf(mismatch: Mismatch): readonly CaseDifference[] {
       const paths = differing.includes(STATUS) ? [STATUS] : differing;
       const nouns = isSent((expected ?? found)!.fact) ? ['call', 'no such call'] : words[kind];
       const textOf = (line: Line | undefined): string =>
-        line === undefined ? nouns[1]! : [nouns[0], fieldsText(line, paths)].filter(Boolean).join(': ');
+        line === undefined ? nouns[1] : [nouns[0], fieldsText(line, paths)].filter(Boolean).join(': ');
       const table = `${withPlaceholders(subject)} ${owner}`.trim();
       const sides = { expected: textOf(expected), found: textOf(found) };
       if (store === undefined) return { subject, ...sides };

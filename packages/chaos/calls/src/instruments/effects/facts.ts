@@ -180,7 +180,7 @@ export function sharedFactsOf(facts: readonly Fact[]): readonly Fact[] {
     ({ kind, store, expires }) => kind !== 'removed' && !expires && traitsOf(store!.protocol).effect === 'stores',
   );
   return groupsOf(written, nameOfFact).map((rows) => ({
-    ...rows[0]!,
+    ...rows[0],
     kind: 'shared',
     owner: '',
     row: '',

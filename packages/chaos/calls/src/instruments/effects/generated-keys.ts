@@ -28,7 +28,7 @@ export class GeneratedKeys {
     for (const own of groupsOf(uses, ({ object }) => object)) {
       const byName = groupsOf(own, ({ name }) => name);
       if (runsOf(byName.filter((one) => runsOf(one) === 1).flat()) < runs.length) continue;
-      this.#steady.set(own[0]!.object, new Set(byName.flatMap((one) => (runsOf(one) > 1 ? one[0]!.name : []))));
+      this.#steady.set(own[0].object, new Set(byName.flatMap((one) => (runsOf(one) > 1 ? one[0].name : []))));
     }
     return this.#steady.size > size;
   }

@@ -98,7 +98,7 @@ export class Masks {
     while (this.#keys.learn(samples)) this.version += 1;
     const runs = samples.map((facts) => facts.map(this.#keys.hide));
     for (const facts of groupsOf(runs.flat(), nameOfFact)) {
-      const sample = facts[0]!;
+      const sample = facts[0];
       const own = new Set(facts);
       const byRun = runs
         .map((run) => run.filter((fact) => own.has(fact)))

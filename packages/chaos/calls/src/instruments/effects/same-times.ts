@@ -26,7 +26,7 @@ export function sameTimesIn(race: Run, serial: readonly Serial[]): readonly Line
     ({ fact }) => fact.times && !fact.expires && traitsOf(fact.store!.protocol).effect === 'stores',
   );
   return groupsOf(serial.length > 1 ? written : [], ({ name }) => name).flatMap((rows) => {
-    const { name, fact } = rows[0]!;
+    const { name, fact } = rows[0];
     const paths = [...new Set(rows.flatMap(({ fields }) => [...fields.keys()]))].filter((path) =>
       isGivenTwice(race, serial, (run) => timesIn(run, name, path)),
     );

@@ -2,16 +2,18 @@ import type { Json } from '@qflow/checkers';
 import type { Status } from '../effects/status.ts';
 import type { Words } from './words.ts';
 
-/** One way into the application, such as a request. */
-export interface Entry {
-  /** It is part of the ids of findings. */
+/**
+ * One way into the application, with all that is needed to invoke it again and again from the same state.
+ *
+ * `POST /cards/{id}/spend` is an entry, and so are a Celery task and a cron command. Its `kind` tells how the tool has come to know it.
+ */
+export type Entry = OperationEntry | RecordedRequest | RecordedCall | RecordedRead | CommandEntry;
+
+export interface EntryBase {
+  /** The name is part of the ids of findings. */
   readonly name: string;
-  /** Of a recorded write. Its duplicate and its variants share this very object, and another request does not. */
-  readonly path?: { readonly title: string; readonly id: string | undefined };
-  /** The project's test that has sent it. */
-  readonly test?: string | undefined;
   readonly effect: 'read' | 'write' | 'delete';
-  /** The state in which it succeeds. */
+  /** Restores the state in which the entry succeeds. */
   readonly origin: Origin;
   /**
    * A second invocation in one state is an exact repeat.
@@ -19,45 +21,95 @@ export interface Entry {
    * @param options without `retries`, a task gets only as many deliveries as an undisturbed run needs
    */
   invoke(state: State, lane: number, options?: { readonly retries: boolean }): Promise<Reply>;
-  /** The entry whose jobs it shares, since it only varies or reads that one. */
+  /** The entry that this one only varies or reads. Both have the same jobs. */
   readonly original?: Entry | undefined;
-  /** The last entry that its origin invokes. This one may work only while the job of that one waits. */
-  readonly parent?: Entry | undefined;
-  /** It takes fields of the first entry's reply. */
+  /** The entry takes fields from the reply to the first entry of its scenario. */
   readonly follows?: true;
-  /** Its callers repeat it. */
-  readonly isRetried?: boolean;
-  /** It is an event, which its sender may deliver again at any time: the file says so, or it looks like a webhook. */
-  readonly redelivery?: 'declared' | 'suspected' | undefined;
-  /** It runs a command of `commands`, in a process of its own. */
-  readonly isCommand?: true;
-  /** A test calls it as a task, a command or a function, so it only returns or raises. */
-  readonly lacksResponse?: boolean;
-  /** It is a task with arguments, whose work no later run finds in a store. */
-  readonly bringsWork?: boolean;
-  /** The name that would declare this function, which the tool has only guessed to be an entry. */
-  readonly guessedAs?: string | undefined;
-  /** It is the copy of a test's request with another login, or with fresh values. */
-  readonly isOfOtherActor?: boolean | undefined;
-  /** Its work has ended only when `Reply.untilShown` has. */
-  readonly isAwaited?: boolean;
-  /** The fields of its read that tell the state of its job. */
-  readonly stateFields?: readonly string[];
-  readonly storesNothing?: boolean | undefined;
-  /** Absent where its source has not watched it. */
-  readonly hasJobs?: boolean;
-  /** A test has waited for its job through a silence of this length. */
-  readonly silentMs?: number;
-  /** Its name means the same in every experiment of a run, so these share what they have learnt. */
-  readonly isShared?: true;
-  /** Reads that may show its effect, beside those of its state. */
-  readonly reads?: readonly Read[];
-  /** The data that it has changed in the recording. */
-  readonly written?: readonly Written[];
-  /** Its method says that it only reads. */
-  readonly isQuery?: boolean;
+  /** Absent where the input cannot be varied, as with an upload. */
   readonly input?: Input | undefined;
 }
+
+/** An event's sender may deliver it again: the file says so, or the entry looks like a webhook. */
+export type Redelivery = 'declared' | 'suspected';
+
+/** Whether and why an entry may arrive a second time. */
+interface Repetition {
+  /** Callers retry the entry, as an idempotency key shows. */
+  readonly isRetried: boolean;
+  readonly redelivery: Redelivery | undefined;
+}
+
+/** An operation of `chaos.yaml`, or its read. Its name means the same in every experiment, so these share what they have learnt. */
+export interface OperationEntry extends EntryBase, Repetition {
+  readonly kind: 'operation';
+  /** The last entry that the origin invokes. This entry may work only while the job of its parent waits. */
+  readonly parent: Entry | undefined;
+  /** The work has ended only when `Reply.untilShown` has. */
+  readonly isAwaited: boolean;
+  /** The fields of the operation's read that tell the state of its job. */
+  readonly stateFields: readonly string[];
+  readonly storesNothing: boolean | undefined;
+}
+
+/** The path for which an entry stands. Its duplicate and its variants share this very object, and another request does not. */
+export interface PathName {
+  readonly title: string;
+  readonly id: string | undefined;
+}
+
+/** A write that traffic or a test has made, with what the recording has shown about it. */
+interface Recorded extends EntryBase, Repetition {
+  readonly path: PathName;
+  /** The project's test that has made it. Undefined for traffic. */
+  readonly test: string | undefined;
+  /** The entry is the copy of a test's request with another login, or with fresh values. */
+  readonly isOfOtherActor: boolean;
+  readonly hasJobs: boolean;
+  /** A test has waited for the job through a silence of this length. */
+  readonly silentMs: number;
+  /** The recorded reads that may show the effect. */
+  readonly reads: readonly Read[];
+  /** The data that the entry has changed in the recording. */
+  readonly written: readonly Written[];
+  /** The method says that the entry only reads. */
+  readonly isQuery: boolean;
+}
+
+export interface RecordedRequest extends Recorded {
+  readonly kind: 'request';
+}
+
+/** A task, a command or a function that a test calls. It has no response, and only returns or raises. */
+export interface RecordedCall extends Recorded {
+  readonly kind: 'call';
+  /** The call is a task with arguments, whose work no later run finds in a store. */
+  readonly bringsWork: boolean;
+  /** The name that would declare this function, where the tool has only guessed that it is an entry. */
+  readonly guessedAs: string | undefined;
+}
+
+/** A read that traffic or a test has made, for the cases that hold or fail the read itself. */
+export interface RecordedRead extends EntryBase {
+  readonly kind: 'read';
+}
+
+/** A command of `commands`, which runs in a process of its own. */
+export interface CommandEntry extends EntryBase {
+  readonly kind: 'command';
+  readonly path: PathName;
+}
+
+export const isRecordedWrite = (entry: Entry): entry is RecordedRequest | RecordedCall =>
+  entry.kind === 'request' || entry.kind === 'call';
+
+export const pathOf = (entry: Entry): PathName | undefined => ('path' in entry ? entry.path : undefined);
+
+export const redeliveryOf = (entry: Entry): Redelivery | undefined =>
+  'redelivery' in entry ? entry.redelivery : undefined;
+
+export const isRetried = (entry: Entry): boolean => 'isRetried' in entry && entry.isRetried;
+
+export const isAwaited = (entry: Entry): boolean => entry.kind === 'operation' && entry.isAwaited;
 
 /** A column, or without one the rows of a table. */
 export interface Written {
@@ -144,7 +196,7 @@ export interface State {
 /** One or two entries that start from one state. */
 export interface Scenario {
   readonly origin: Origin;
-  readonly entries: readonly Entry[];
+  readonly entries: readonly [Entry] | readonly [Entry, Entry];
   /** Its second entry writes nothing when it runs first. */
   readonly isOfReader?: boolean | undefined;
 }

@@ -3,6 +3,7 @@ import type { Recorder } from '../trace/recorder.ts';
 import { WAITS } from '../trace/waits.ts';
 import { type Deferral, type Gate, gatesOf } from './deferral.ts';
 import type { Entry, Reply } from './entry.ts';
+import { isRecordedWrite } from './entry.ts';
 import type { Learnt } from './learnt.ts';
 import { causedIn, isJob, type Observation, type Profile, profileWithJobs } from './profile.ts';
 import { learnQuickJobs } from './quick-jobs.ts';
@@ -35,8 +36,9 @@ export class Profiler {
 
   async learn(entry: Entry): Promise<Profile> {
     const recorder = this.#recorder;
-    const usualMs = entry.hasJobs === false ? WAITS.firstJob.whereNoneWasSeenMs : this.#sender.listensMs;
-    const listensMs = Math.max(usualMs, 1.5 * (entry.silentMs ?? 0));
+    const recorded = isRecordedWrite(entry) ? entry : undefined;
+    const usualMs = recorded?.hasJobs === false ? WAITS.firstJob.whereNoneWasSeenMs : this.#sender.listensMs;
+    const listensMs = Math.max(usualMs, 1.5 * (recorded?.silentMs ?? 0));
     const { size } = recorder.background.shared.keys;
     const first = await this.#observeFirst(entry, listensMs);
     const firstEndMs = recorder.nowMs;
@@ -44,8 +46,8 @@ export class Profiler {
     const isLate = first.reply.outcome === 'accepted' && (await first.reply.untilShown?.());
     const lateMs = isLate ? 1.5 * (recorder.nowMs - first.respondedMs) : 0;
     if (!isServed(first) || (!isLate && !first.calls.some(isJob))) {
-      const isWatched = entry.hasJobs === undefined && recorder.background.mayLeaveWork(first.calls);
-      if (entry.isShared && !isWatched && first.reply.outcome === 'accepted')
+      const isWatched = recorded === undefined && recorder.background.mayLeaveWork(first.calls);
+      if (entry.kind === 'operation' && !isWatched && first.reply.outcome === 'accepted')
         this.#learnt.withoutJobsMs.set(entry.name, listensMs);
       return { ...first, callsOfJobs: [], jobs: [], quietMs: isWatched ? WAITS.silence.withJobsMs : WAITS.silence.ms };
     }
@@ -79,7 +81,7 @@ export class Profiler {
   async #observeFirst(entry: Entry, listensMs: number): Promise<Observation> {
     const works = ({ reply, calls }: Observation): boolean =>
       reply.outcome === 'accepted' && calls.some(({ isDurable }) => isDurable);
-    const { parent } = entry;
+    const parent = entry.kind === 'operation' ? entry.parent : undefined;
     const usual = await this.#observe(entry, listensMs);
     if (works(usual) || parent === undefined || this.gates.has(entry)) return usual;
     for (const gate of gatesOf(await this.#sender.profileOf(parent))) {
@@ -99,7 +101,7 @@ export class Profiler {
     const respondedMs = recorder.nowMs;
     const isKnown = listensMs <= (this.#learnt.withoutJobsMs.get(entry.name) ?? 0);
     if (isKnown) await recorder.rest(WAITS.silence.withJobsMs);
-    if (reply.outcome !== 'accepted' || entry.hasJobs === false)
+    if (reply.outcome !== 'accepted' || (isRecordedWrite(entry) && !entry.hasJobs))
       await recorder.rest(Math.min(listensMs, WAITS.firstJob.ms), 'firstJob');
     else if (!isKnown || recorder.background.mayLeaveWork(recorder.trace)) await this.#sender.listen(listensMs);
     // An unacknowledged message explains any silence.

@@ -1,6 +1,7 @@
 import { type Fact, STEP } from '../effects/facts.ts';
 import { columnName } from '../effects/names.ts';
 import type { Entry, Read, Scenario, Written } from './entry.ts';
+import { isRecordedWrite } from './entry.ts';
 
 // A case reads more often than a run without a fault, so the changes of its reads cannot be compared. A mask on them would also hide a lost
 // update of the same column. So a read is not sent where it changes the same data as the requests of a case.
@@ -8,7 +9,8 @@ import type { Entry, Read, Scenario, Written } from './entry.ts';
 const overlap = (one: Written, other: Written): boolean =>
   one.table === other.table && (one.column === undefined || other.column === undefined || one.column === other.column);
 
-const writes = ({ written = [] }: Entry, part: Written): boolean => written.some((own) => overlap(own, part));
+const writes = (entry: Entry, part: Written): boolean =>
+  isRecordedWrite(entry) && entry.written.some((own) => overlap(own, part));
 
 /** A habit of all requests, such as the count of a session's hits, would otherwise leave no read to send. */
 const disturbs = ({ written = [], isHabit }: Read, entries: readonly Entry[]): boolean =>
@@ -19,7 +21,8 @@ const disturbs = ({ written = [], isHabit }: Read, entries: readonly Entry[]): b
 
 /** The reads of the entries of a scenario. */
 export function readsOf({ entries }: Scenario) {
-  const all = [...new Map(entries.flatMap(({ reads = [] }) => reads.map((one) => [one.name, one]))).values()];
+  const reads = entries.filter(isRecordedWrite).flatMap((entry) => entry.reads);
+  const all = [...new Map(reads.map((one) => [one.name, one])).values()];
   const sent = all.filter((one) => !one.isDropped?.() && !disturbs(one, entries));
   const isOfEntry = (part: Written): boolean => entries.some((entry) => writes(entry, part));
   // A read may add a row only where none exists, as with a cart. Only a learnt mask may hide such a table of an entry.

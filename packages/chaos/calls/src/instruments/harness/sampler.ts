@@ -6,7 +6,7 @@ import { type Noise, withNoiseMarked } from '../effects/noise.ts';
 import { isWrittenBy } from '../effects/roles.ts';
 import { isError } from '../effects/status.ts';
 import { type Call, commonTo } from '../trace/call.ts';
-import { type Entry, NotServed, type Reply, type Scenario } from './entry.ts';
+import { type Entry, isAwaited, isRecordedWrite, NotServed, type Reply, type Scenario } from './entry.ts';
 import { Execution, withLanesSwapped } from './execution.ts';
 import type { Instruments } from './instruments.ts';
 
@@ -36,7 +36,7 @@ export interface Reference {
 /** A pool may still hold connections that an earlier case has broken. */
 const TRIES = 3;
 
-export const entryIn = ({ scenario }: Reference): Entry => scenario.entries[0]!;
+export const entryIn = ({ scenario }: Reference): Entry => scenario.entries[0];
 
 export const callsOf = ({ samples }: Reference, request = 0): readonly Call[] =>
   // How often a worker wakes up depends on chance.
@@ -75,7 +75,8 @@ export class Sampler {
 
   /** Learns the calls and the effect of one entry. @throws NotServed */
   async learn(scenario: Scenario): Promise<Reference> {
-    this.#isOfQuery = scenario.entries[0]!.isQuery === true;
+    const [entry] = scenario.entries;
+    this.#isOfQuery = isRecordedWrite(entry) && entry.isQuery;
     if (!this.#sparesReads) await this.#maskEffectsOfReads(scenario);
     const plain = await this.reference(scenario, [0], 3);
     await this.#maskSequences(plain);
@@ -136,8 +137,8 @@ export class Sampler {
       await recorder.begin();
       const reply = await execution.complete(lane, first === undefined);
       traces[lane] ??= [...recorder.trace];
-      const isAwaited = first === undefined && reply.outcome === 'accepted' && reply.entry.isAwaited;
-      if (isAwaited && entries.length === 1 && (order.length === 1 || !deferral.isActive)) await reply.untilShown?.();
+      const waits = first === undefined && reply.outcome === 'accepted' && isAwaited(reply.entry);
+      if (waits && entries.length === 1 && (order.length === 1 || !deferral.isActive)) await reply.untilShown?.();
       if (reply.entry.effect !== 'read') first ??= reply;
     }
     return { first, ...(await this.sampleOf(execution, traces)) };
@@ -185,7 +186,7 @@ export class Sampler {
     const reply = await execution.complete(0, true);
     if (reply.outcome !== 'accepted') throw new NotServed(reply);
     await this.#instruments.deferral.finish();
-    if (reply.entry.isAwaited) await reply.untilShown?.();
+    if (isAwaited(reply.entry)) await reply.untilShown?.();
     await this.#instruments.stores.mark();
     this.masks.learn([await execution.observe(), await execution.observe()]);
   }

@@ -48,7 +48,7 @@ export async function findLateWrites<One extends Tried>(
       const unseen = own.length > 0 && ++probes <= MOST_PROBES ? await lateWriteOf(context, one.plain, own) : undefined;
       suspects = suspects.filter((call) => brief(call) !== unseen?.call);
       const { calls } = await requester.profileOf(entry);
-      if (unseen === undefined && entry.isShared)
+      if (unseen === undefined && entry.kind === 'operation')
         learnt.watched.set(entry.name, { calls, unrelated: own.map(keyOf), isSilent: requester.isSilent });
       return unseen;
     });

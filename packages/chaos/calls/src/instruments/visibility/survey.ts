@@ -33,11 +33,11 @@ export async function survey(
     await openStores(context);
     first = await sampler.learn(scenario);
   }
-  const { name, isShared } = entryIn(first);
+  const { name, kind } = entryIn(first);
   const calls = callsOf(first).map(keyOf).join('\n');
   if (learnt.surveyed.get(name) === calls) return first;
   const suspected = await unseenIn(context, first);
-  if (isShared && suspected.length + observed.version === 0) learnt.surveyed.set(name, calls);
+  if (kind === 'operation' && suspected.length + observed.version === 0) learnt.surveyed.set(name, calls);
   // Other work may fall into one run by chance.
   const again = suspected.length === 0 ? [] : await unseenIn(context, first);
   const unseen: Unseen[] = [];
@@ -54,7 +54,9 @@ const gapsOf = ({ stores }: Sampling, { samples }: Reference) =>
   stores.gapsOf(samples.flatMap(({ traces }) => traces[0]!));
 
 async function unseenIn(context: Sampling, plain: Reference): Promise<readonly Unseen[]> {
-  const { name: operation, storesNothing } = entryIn(plain);
+  const entry = entryIn(plain);
+  const operation = entry.name;
+  const storesNothing = entry.kind === 'operation' && entry.storesNothing;
   const { ignore = [] } = context.application.requests;
   const { files, databases, undecoded, hasChanges } = await watchRequest(context, plain.scenario);
   const unseen = [

@@ -11,7 +11,7 @@ import { sees } from '../trace/timers.ts';
  */
 export async function observeTicks(context: Sampling, scenario: Scenario): Promise<void> {
   const { recorder, requester, application, sampler } = context;
-  const entry = scenario.entries[0]!;
+  const entry = scenario.entries[0];
   const { calls, jobs } = await requester.profileOf(entry);
   const masks = new Masks(application.requests.ignore);
   const changedIn = (before: readonly Fact[], after: readonly Fact[]): readonly string[] =>

@@ -27,7 +27,8 @@ export async function admitTurns(context: Sampling, scenario: Scenario, link: Un
     `the data of ${link.service}`,
     `it was not read, and its calls are only turns of bytes, since ${link.why}`,
   );
-  if (scenario.entries[0]!.storesNothing) return [];
+  const [entry] = scenario.entries;
+  if (entry.kind === 'operation' && entry.storesNothing) return [];
   if (countIn(await callsOfReads(context, scenario)) === 0 || !(await showsEffect(context, plain, 2, isRead)))
     return [{ ...link, untestedReason: 'not-shown' }];
   // It may be the database, so a cache beside it gets the usual excuses.

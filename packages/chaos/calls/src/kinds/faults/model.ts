@@ -1,6 +1,7 @@
 import type { Attempt, Case } from '../../cases/case.ts';
 import { recordsAttempt } from '../../instruments/effects/attempts.ts';
 import { compare, pairsIn } from '../../instruments/effects/compare.ts';
+import { isRetried, redeliveryOf } from '../../instruments/harness/entry.ts';
 import { callsOf, entryIn } from '../../instruments/harness/sampler.ts';
 import { type Call, commonTo, isOneOf } from '../../instruments/trace/call.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
@@ -31,7 +32,7 @@ export const modelOf = once(async (context): Promise<Model> => {
   const repeat = twice.samples[0]!.replies[0]!;
   return {
     afterPause: await callsAfterPause(context),
-    isRetried: entryIn(plain).isRetried === true || entryIn(plain).redelivery === 'declared',
+    isRetried: isRetried(entryIn(plain)) || redeliveryOf(entryIn(plain)) === 'declared',
     jobStates: await learnJobStates(context),
     repeatCode: repeat.code,
     expected() {

@@ -6,6 +6,7 @@ import type { Line } from '../../instruments/effects/masks.ts';
 import { isNamedMessage, isNamedNotice } from '../../instruments/effects/names.ts';
 import { isError } from '../../instruments/effects/status.ts';
 import type { Reply } from '../../instruments/harness/entry.ts';
+import { redeliveryOf } from '../../instruments/harness/entry.ts';
 import type { Execution } from '../../instruments/harness/execution.ts';
 import type { Context } from '../attempts/context.ts';
 import { stepsOfRequest } from './inject.ts';
@@ -34,7 +35,8 @@ function judgeRedelivery(
   whole: readonly Line[],
   grader: Grader,
 ): readonly Violation[] {
-  const { name: endpoint, redelivery } = reply.entry;
+  const endpoint = reply.entry.name;
+  const redelivery = redeliveryOf(reply.entry);
   // Many receivers keep each delivery in a table of events, beside the data that they change once.
   const isOfEvents = (line: Line): boolean =>
     isNamedMessage(line.fact) && !isNamedNotice(line.fact) && !grader.isInsistedOn(line);

@@ -2,6 +2,7 @@ import type { Attempt } from '../../cases/case.ts';
 import { callSteps, requestStep, type Step } from '../../cases/steps.ts';
 import { isSent } from '../../instruments/effects/roles.ts';
 import type { Reply } from '../../instruments/harness/entry.ts';
+import { isRecordedWrite } from '../../instruments/harness/entry.ts';
 import { callsOf, entryIn } from '../../instruments/harness/sampler.ts';
 import { sendIntoTrap } from '../../instruments/harness/trapped.ts';
 import { brief, type Call, countOf, hasData } from '../../instruments/trace/call.ts';
@@ -30,8 +31,9 @@ export const nextRequest: Other = async ({ plain, requester }) => {
 };
 
 export const someRead: Other = async ({ plain, subject, requester, recorder }) => {
-  const { origin, reads } = entryIn(plain);
-  const read = origin.isRewound ? (reads?.[0] ?? subject.allReads?.[0]) : subject.read?.(plain);
+  const entry = entryIn(plain);
+  const [ownRead] = isRecordedWrite(entry) ? entry.reads : [];
+  const read = entry.origin.isRewound ? (ownRead ?? subject.allReads?.[0]) : subject.read?.(plain);
   if (read === undefined) return undefined;
   const send = 'origin' in read ? await requester.fresh(read) : () => requester.send(read.invoke);
   await recorder.begin();

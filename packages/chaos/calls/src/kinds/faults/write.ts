@@ -9,6 +9,7 @@ import type { Fact } from '../../instruments/effects/facts.ts';
 import { isLease, isQueued, isSent, isWrittenBy } from '../../instruments/effects/roles.ts';
 import { blamesCaller, isError } from '../../instruments/effects/status.ts';
 import type { Reply } from '../../instruments/harness/entry.ts';
+import { redeliveryOf } from '../../instruments/harness/entry.ts';
 import type { Execution } from '../../instruments/harness/execution.ts';
 import type { Call } from '../../instruments/trace/call.ts';
 import { isTurn } from '../../instruments/trace/unscheduled.ts';
@@ -47,7 +48,7 @@ export async function faultWrite(
   if (violations === undefined) return faultWrite(context, point, fault, false);
   if (
     reply.outcome === 'accepted' &&
-    reply.entry.redelivery &&
+    redeliveryOf(reply.entry) &&
     model.expected().isIdempotent &&
     violations.every(isMinor)
   ) {
@@ -148,7 +149,7 @@ async function afterFailure(
   const violations = model.isRetried && reply.outcome !== 'refused' ? [] : await verifier.untilRight(judge, isBrief);
   const [first] = violations;
   // Nobody sends the arguments of a dropped task again. One without any finds its work in its next run.
-  const mayBeRetried = !(reply.isDropped && reply.entry.bringsWork);
+  const mayBeRetried = !(reply.isDropped && reply.entry.kind === 'call' && reply.entry.bringsWork);
   if (first?.rule === 'half-done' && mayBeRetried && (await isHealedByRetry(context, execution, first)))
     return [
       {

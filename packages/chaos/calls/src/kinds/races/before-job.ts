@@ -15,7 +15,7 @@ export async function holdWhileJobRuns(
   { point }: Hold,
 ): Promise<Interleaving | null> {
   const { recorder, requester, deferral } = context;
-  const profile = await requester.profileOf(entries[0]!);
+  const profile = await requester.profileOf(entries[0]);
   const first = await deferral.send(gate!, profile, execution.send);
   await recorder.rest(0);
   if (!deferral.isIntact) return null;

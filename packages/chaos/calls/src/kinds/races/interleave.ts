@@ -42,7 +42,7 @@ export async function interleave(
     execution.sendWithoutRetries(held),
   );
   if (!isTrapped) return null;
-  if (entries[other]!.follows) await first;
+  if (entries[other].follows) await first;
   const stored = async () => sampler.linesOf(await execution.observeStores());
   const commits = recorder.trace.filter(({ isOfJob, isDurable }) => point.isOfJob && isOfJob && isDurable);
   const atHold = commits.length === 0 ? [] : await stored();

@@ -30,7 +30,7 @@ export async function learnJobsLast(
     profile.callsOfJobs.some(isOfWorker) ? ('workers' as const) : [],
     gatesOf(profile),
   ].flat();
-  for (const gate of requester.gateBefore(pair.entries[0]!) ? [] : gates) {
+  for (const gate of requester.gateBefore(pair.entries[0]) ? [] : gates) {
     const samples: Sample[] = [];
     const extend = async (): Promise<void> => {
       samples.push(...(await sampleOf(context, pair, order, gate)));

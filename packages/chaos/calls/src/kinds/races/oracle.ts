@@ -132,7 +132,7 @@ function isMerge(mismatch: Mismatch, endings: readonly Order[]): boolean {
   const alone = groupsOf(
     endings.filter(({ order }) => order.length === 1),
     ({ name }) => name,
-  ).map(([first]) => first!.lines);
+  ).map(([first]) => first.lines);
   const rows = pairsIn(mismatch).filter((pair) => isStored(pair) && noiseIn(pair) === undefined);
   const keepsOneChange = ([expected, found]: LinePair): boolean => {
     if (found?.fact.kind !== 'changed' || !found.fact.row) return false;

@@ -34,7 +34,7 @@ const nameOf = (order: readonly number[]): string =>
 /** Two runs show which calls of a held entry always come. @throws NotServed */
 export async function learnOrders(context: Sampling, pair: Pair): Promise<Orders> {
   const { sampler } = context;
-  const { follows, effect } = pair.entries[1]!;
+  const { follows, effect } = pair.entries[1];
   const isRead = effect === 'read';
   // Each run of a fork has the same memory and the same rows. So one at a time suffices to show what varies.
   const isRepeatable = context.sandbox?.forks === true;
@@ -80,7 +80,7 @@ export async function learnOrders(context: Sampling, pair: Pair): Promise<Orders
 
   return {
     ...pair,
-    first: pair.first ?? pair.entries[0]!.name,
+    first: pair.first ?? pair.entries[0].name,
     serial,
     calls,
     follows,

@@ -21,12 +21,12 @@ export function hasYielded(
   expected: Expected,
 ): boolean {
   const calls = steps.flatMap((step) => (step.lane === lane && step.call) || []);
-  const { lacksResponse, bringsWork, name } = entries[lane]!;
-  if (!lacksResponse || calls.some(verbOf)) return false;
-  if (!bringsWork) return true;
+  const entry = entries[lane];
+  if (entry?.kind !== 'call' || calls.some(verbOf)) return false;
+  if (!entry.bringsWork) return true;
 
   const work = workAsSecond(lane, expected);
-  if (name !== entries[1 - lane]!.name) return work.length === 0;
+  if (entry.name !== entries[1 - lane]?.name) return work.length === 0;
   // As the second run it takes other rows, which still wait for the next run.
   if (work.some((pair) => pair[0] === undefined && factOf(pair).kind !== 'added')) return true;
   const hasMetConflict = calls.some(({ kind, touches }) =>

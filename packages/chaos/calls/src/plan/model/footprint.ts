@@ -78,7 +78,7 @@ function conditionsIn(calls: readonly Call[]): ReadonlyMap<string, ReadonlySet<s
   const uses = calls.flatMap((call) => call.touches.map((table) => ({ table: plainTable(table), call })));
   return new Map(
     groupsOf(uses, ({ table }) => table).map((same) => [
-      same[0]!.table,
+      same[0].table,
       new Set(same.flatMap(({ call }) => conditionWordsOf(call))),
     ]),
   );

@@ -46,7 +46,7 @@ export class Rows {
   constructor(tables: readonly Table[], foreignKeys: readonly ForeignKey[]) {
     this.#tables = new Map(
       groupsOf(tables, ({ name }) => plainTable(name)).map((same) => [
-        plainTable(same[0]!.name),
+        plainTable(same[0].name),
         same.flatMap(({ rows }) => rows),
       ]),
     );

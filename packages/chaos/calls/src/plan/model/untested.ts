@@ -37,7 +37,7 @@ export function untestedReasonOf(thrown: unknown): UntestedReason {
   if (thrown instanceof Unanswered) return { cause: 'outside', ...thrown.explained };
   if (thrown instanceof NotServed)
     return {
-      cause: thrown.reply.entry.isCommand ? 'command-differs' : 'status-differs',
+      cause: thrown.reply.entry.kind === 'command' ? 'command-differs' : 'status-differs',
       response: thrown.reply.response,
     };
   const internal = internalErrorIn(thrown);

@@ -18,10 +18,17 @@ export async function momentsOfTraffic(
   const originAt = (to: Checkpoint) =>
     checkpointOrigin(instruments, timeline, to, { restarts: false, hasFiles: false });
   const moments = traffic.exchanges.filter(traffic.isWrite).map((write): Moment => {
-    const [entry, { calls, changes, before }] = [replayer.entryOf(write), write];
+    const entry = replayer.entryOf(write);
+    const { calls, changes, before } = write;
     return {
       origin: originAt(before),
-      next: { entry, calls, changes, title: entry.path!.title, isSkipped: paths.isSkipped(write) },
+      next: {
+        entry,
+        calls,
+        changes,
+        title: paths.nearestTo(write)?.title ?? write.endpoint,
+        isSkipped: paths.isSkipped(write),
+      },
     };
   });
   return [...moments, { origin: originAt(await timeline.checkpoint()) }];
@@ -48,7 +55,7 @@ export async function momentsOfOperations(instruments: Instruments, timeline: Ti
     await stores.mark();
     const reply = await requester.send(() => entry.invoke(item, 0));
     await requester.rest([reply], true);
-    if (entry.isAwaited) await reply.untilShown?.();
+    if (original.isAwaited) await reply.untilShown?.();
     const work = { entry, calls: [...recorder.trace], changes: await stores.changes() };
     moments.push({ origin: rewound, next: { ...work, title: entry.name, isSkipped: reply.outcome !== 'accepted' } });
   }

@@ -114,7 +114,7 @@ function partnersIn(working: readonly Trial[]): readonly Trial[] {
   const all = working
     .filter((trial) => trial.moment.next?.isSkipped === false && (sharesRow(trial) || meet(trial, trial.moment.next)))
     .sort((one, other) => Number(sharesRow(other)) - Number(sharesRow(one)));
-  return groupsOf(all, ({ moment }) => moment.next!.title).map(([first]) => first!);
+  return groupsOf(all, ({ moment }) => moment.next!.title).map(([first]) => first);
 }
 
 function whyNoWork(trials: readonly Trial[]): Untested {

@@ -21,9 +21,9 @@ export function describeMasks({ sampler, stores, application }: Sampling, effect
     ({ like }) => like.subject,
   ).map((own) => {
     const parts = groupsOf(own, ({ hides }) => hides).map(
-      (same) => `${same[0]!.hides} in ${listed(same.map(({ path }) => path || 'the body'))}`,
+      (same) => `${same[0].hides} in ${listed(same.map(({ path }) => path || 'the body'))}`,
     );
-    return `  ${own[0]!.like.subject}: ${parts.join('; ')}`;
+    return `  ${own[0].like.subject}: ${parts.join('; ')}`;
   });
   const lenient = effects.filter((fact) => fact.store !== undefined && isCompared(fact) && !isListed(compare, fact));
   const named = lenient.flatMap((fact) =>

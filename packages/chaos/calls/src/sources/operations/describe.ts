@@ -72,7 +72,7 @@ async function estimate(context: Sampling, subject: Subject, plain: Reference): 
   const pairs: PairOutline[] = [];
   for await (const pair of subject.pairs(plain, sampler)) {
     if (await pair.whyNot?.()) continue;
-    const second = pair.entries[1]!;
+    const second = pair.entries[1];
     const ofSecond = second.effect === 'read' ? await callsAlone(pair, 1) : (await requester.profileOf(second)).calls;
     pairs.push({ ...pair, first: entryIn(plain).name, follows: second.follows, calls: [calls, ofSecond] });
   }

@@ -1,14 +1,14 @@
 import type { Json } from '@qflow/checkers';
 import { groupsOf } from '@qflow/core';
 import { type Application, holesIn, type ItemOperation, leavesOf, operationNamed } from '@qflow/systems';
-import type { OperationEntry } from '../../engine/entries/operation.ts';
-import { redeliveryOf, routeOf } from '../../engine/entries/webhooks.ts';
+import type { ItemEntry } from '../../engine/entries/operation.ts';
+import { detectRedelivery, routeOf } from '../../engine/entries/webhooks.ts';
 import { type Item, itemOrigin } from '../../engine/origins/item.ts';
 import type { Entry } from '../../instruments/harness/entry.ts';
 import type { Instruments } from '../../instruments/harness/instruments.ts';
 import { partsOf, withSwapped } from '../../kinds/races/varied-text.ts';
 
-export interface Written extends OperationEntry {
+export interface Written extends ItemEntry {
   /** The operations that come first on its item. */
   readonly prefix: readonly Written[];
 }
@@ -22,6 +22,7 @@ export function entriesOf(instruments: Instruments): readonly Written[] {
     const prefix = chain.slice(0, -1).map(named);
     const headers = Object.entries({ ...application.requests.headers, ...write.headers });
     return {
+      kind: 'operation',
       name,
       operation,
       prefix,
@@ -30,14 +31,13 @@ export function entriesOf(instruments: Instruments): readonly Written[] {
       origin: itemOrigin(instruments, prefix),
       parent: prefix.at(-1),
       isRetried: isRetried || headers.some(([header, value]) => /idempoten/i.test(header) && holesIn(value).length > 0),
-      redelivery: redeliveryOf(
+      redelivery: detectRedelivery(
         application,
         [name, routeOf(write.method, write.path)],
         headers.map(([header]) => header),
       ),
       isAwaited: becomes !== undefined,
       stateFields: [...new Set([becomes ?? []].flat().flatMap((end) => leavesOf(end as Json).map(([path]) => path)))],
-      isShared: true,
       invoke: (item: Item, lane) => item.send(lane),
     };
   }
@@ -46,7 +46,7 @@ export function entriesOf(instruments: Instruments): readonly Written[] {
   return application.operations.map(({ name }) => named(name));
 }
 
-export const variantOf = (entry: Written, changes: Partial<OperationEntry>): Written => ({
+export const variantOf = (entry: Written, changes: Partial<ItemEntry>): Written => ({
   original: entry,
   ...entry,
   ...changes,

@@ -102,7 +102,7 @@ export function followUpsAmong(instruments: Instruments, entry: Written, all: re
   return all.flatMap((other) => {
     const follows = other.parent === entry;
     if (other === entry || !(follows || (entry.parent !== undefined && other.parent === entry.parent))) return [];
-    const entries = [entry, follows ? variantOf(other, { follows }) : other];
+    const entries = [entry, follows ? variantOf(other, { follows }) : other] as const;
     return { names: [entry.name, other.name], origin: itemOrigin(instruments, entry.prefix), entries, held: [0] };
   });
 }

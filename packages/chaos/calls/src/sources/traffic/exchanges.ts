@@ -156,9 +156,9 @@ function withJoinedNames(exchanges: readonly Exchange[]): readonly Exchange[] {
   for (const own of groups) {
     const isAlike = (others: readonly Exchange[]): boolean =>
       own.every((one) => one.commits === 0 || others.some((other) => callsOf(other) === callsOf(one)));
-    let name = own[0]!.endpoint;
-    for (const others of groups) if (covers(others[0]!.endpoint, name) && isAlike(others)) name = others[0]!.endpoint;
-    names.set(own[0]!.endpoint, name);
+    let name = own[0].endpoint;
+    for (const others of groups) if (covers(others[0].endpoint, name) && isAlike(others)) name = others[0].endpoint;
+    names.set(own[0].endpoint, name);
   }
   return exchanges.map((one) => ({ ...one, endpoint: names.get(one.endpoint) ?? one.endpoint }));
 }

@@ -128,12 +128,12 @@ export async function observeTests(
 export function warningsOfSetUp({ observations }: ObservedTests): readonly string[] {
   const writes = observations.filter((one) => hasSucceeded(one) && !one.isGuessed && one.statements.summary !== '');
   const causes = groupsOf(writes, ({ endpoint }) => endpoint).flatMap((same) => {
-    const { endpoint, untestedReason } = same[0]!;
+    const { endpoint, untestedReason } = same[0];
     const isLost = untestedReason?.cause === 'test-setup' && !same.some(({ isRepeatable }) => isRepeatable);
     return isLost ? { endpoint, ...untestedReason } : [];
   });
   return groupsOf(causes, ({ why }) => why).map((same) => {
-    const { why, fix } = same[0]!;
+    const { why, fix } = same[0];
     return `Warning: no case can run for ${someOf(same.map(({ endpoint }) => endpoint))}: ${why}. ${fix}`;
   });
 }

@@ -29,7 +29,7 @@ export function entriesAmong(
     code === undefined ? ofKnown.some((whole) => isPartOf(statements, whole)) : run.has(code);
   const inner = new Set(
     groupsOf(guessed, ({ endpoint, statements }) => `${endpoint} ${statements.digest}`).flatMap(([first]) =>
-      isRunByEntry(first!) ? first!.endpoint : [],
+      isRunByEntry(first) ? first.endpoint : [],
     ),
   );
   const outermost = guessed.filter(({ endpoint }) => !inner.has(endpoint));

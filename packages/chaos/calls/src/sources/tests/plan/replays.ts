@@ -138,7 +138,7 @@ export function replaysForPairs(
   return groupsOf(stretches, ({ kind }) => kind).flatMap((same) =>
     groupsOf(same, ({ ends }) => ends[1].test)
       .slice(0, TESTS_OF_PAIR)
-      .flatMap(([first]) => first!.requests),
+      .flatMap(([first]) => first.requests),
   );
 }
 
@@ -158,5 +158,5 @@ export function replaysForLimits(observations: readonly Observation[]): readonly
     }),
   );
   all.sort((one, other) => other.accepted - one.accepted || byName(one.last, other.last));
-  return groupsOf(all, ({ last }) => kindOf(last)).map(([first]) => first!.last);
+  return groupsOf(all, ({ last }) => kindOf(last)).map(([first]) => first.last);
 }

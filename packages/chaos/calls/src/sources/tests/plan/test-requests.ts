@@ -65,8 +65,8 @@ export class TestRequests {
     const users = observations.filter(hasSucceeded);
     this.#usage = new Usage(
       groupsOf(users, ({ endpoint, statements }) => `${endpoint} ${statements.digest}`).map(([first]) => ({
-        ...first!,
-        statements: first!.statements.all,
+        ...first,
+        statements: first.statements.all,
       })),
     );
 
@@ -103,7 +103,7 @@ export class TestRequests {
       2 * Number(same.some((one) => one.test === test)) + Number(same.some((one) => one.endpoint === endpoint));
     return groupsOf(others.sort(byName), ({ login }) => JSON.stringify(login))
       .map((same) => ({
-        first: same[0]!,
+        first: same[0],
         nearness: nearnessOf(same),
         tests: new Set(same.map((one) => one.test)).size,
       }))
@@ -169,7 +169,7 @@ export class TestRequests {
     };
     const paths = new Paths(traffic, effects, samples, skip);
     const requests = new Map(
-      groupsOf(this.#observations, ({ endpoint }) => endpoint).map((all) => [all[0]!.endpoint, all]),
+      groupsOf(this.#observations, ({ endpoint }) => endpoint).map((all) => [all[0].endpoint, all]),
     );
     const inTests = groupsOf(exchanges, ({ test }) => test).map((all) =>
       all.sort((one, other) => one.place - other.place),

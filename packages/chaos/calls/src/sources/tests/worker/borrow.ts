@@ -41,7 +41,7 @@ export function borrowed(donor: Replay, own: Replay, rows: Rows): readonly Senda
     withLogin(first, loginOf(near.invocation)),
     ...Array.from({ length: users }, (_, place) => withHeaders(first, { [HEADERS.user]: String(place) })),
   ];
-  return groupsOf(all, bytesOf).map(([one]) => one!);
+  return groupsOf(all, bytesOf).map(([one]) => one);
 }
 
 /** For values that name no row, such as encoded ids. */

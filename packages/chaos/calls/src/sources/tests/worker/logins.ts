@@ -72,7 +72,7 @@ export async function* withOtherUsers(
   ].filter((one) => Object.keys(one.login).length > 0);
   const distinct = groupsOf([{ login, test: request.test }, ...known], (one) => JSON.stringify(one.login));
   for (const [one] of distinct.slice(1, 1 + 2 * MOST_USERS))
-    yield [{ request: { ...withLogin(request, one!.login), test: one!.test } }];
+    yield [{ request: { ...withLogin(request, one.login), test: one.test } }];
 
   yield* withOtherRows(request, own, trials.rows);
   if (own.invocation.kind !== 'request') return;

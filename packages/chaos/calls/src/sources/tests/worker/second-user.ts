@@ -122,7 +122,7 @@ function writingOf({ changes, footprint }: Replay): ReadonlyMap<string, string> 
     .map(({ table, key }) => [table, key] as const);
   return new Map(
     groupsOf([...cells, ...rows], ([name]) => name).map((same) => [
-      same[0]![0],
+      same[0][0],
       same
         .map(([, text]) => text)
         .sort()
