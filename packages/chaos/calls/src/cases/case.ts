@@ -3,6 +3,10 @@ import type { Call } from '../instruments/trace/call.ts';
 import type { Step } from './steps.ts';
 import type { Violation } from './violation.ts';
 
+// A case is one disturbance of one entry, such as "hold `POST /spend` after `select card` while its duplicate runs". An attempt is one run
+// of a case. It ends with the violations that an oracle has found, and with the steps that a report draws. This folder has only these
+// terms: `kinds/` plans and runs cases, and `findings/` turns their violations into findings.
+
 export interface Attempt {
   /** The fault or the race, as in `server died after "commit [insert orders]"`. */
   readonly event: string;

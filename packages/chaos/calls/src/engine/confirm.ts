@@ -42,7 +42,13 @@ export async function firstAttempt(
     : reached(context, one);
 }
 
-/** A failure stands only if the runs without a fault are still as they were. */
+/**
+ * Repeats a case that has shown a new violation, so that chance fails no run. Resolves with the attempt that counts.
+ *
+ * Suppose that a race leaves `updated_by = 7` where the references have 3. First the references run again: if they now differ in that
+ * column too, a new mask hides it, and the case passes. Otherwise the violation counts once two of up to three attempts have it.
+ * Last, one more reference shows that the runs without a fault are still as they were.
+ */
 export async function confirmed(context: Given, one: Opened, first: Timed): Promise<Timed | null> {
   const counted = await repeated(context, one, first);
   if (!counted?.violations.some((violation) => violation.mismatch !== undefined && isFailure(violation)))

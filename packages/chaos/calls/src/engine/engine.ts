@@ -21,7 +21,17 @@ import { profile, untested, verifyReplay } from './profile.ts';
 import { CaseRunner, type Selected } from './run-cases.ts';
 import type { Source } from './source.ts';
 
-/** Runs the cases of these suites for each entry of a source. */
+/**
+ * Runs the cases of these suites for each entry of a source. Tests, traffic, written operations and commands all use this one loop.
+ *
+ * For `POST /spend` the engine takes these steps:
+ * 1. `profile` sends the request a few times without a fault, and learns its calls, its effect and the masks.
+ * 2. Each kind plans its cases from those calls, such as "hold after `select card`" or "fail `update card`".
+ * 3. The planner selects among them, by quotas, `--case` and `--all-cases`.
+ * 4. `CaseRunner` runs each case, confirms a new violation by repeating it, and finds its source line.
+ *
+ * Cases that kill a process or need a new deployment could spoil other entries, so `#finish` runs them after the last one.
+ */
 export const runSource = (instruments: Instruments, source: Source, suites: readonly Suite[]): Promise<void> =>
   new Engine(instruments, source, suites).run();
 

@@ -5,6 +5,10 @@ import type { Coverage } from './coverage.ts';
 import type { Deadline } from './deadline.ts';
 import type { Ledger } from './ledger.ts';
 
+// A source finds entries, and gives them to the engine as subjects. Each folder of `sources/` is one: `tests/` pauses the project's own tests,
+// `traffic/` records the requests to a server, `operations/` reads them from `chaos.yaml`, and `commands/` runs the project's commands.
+// They share the ways to invoke an entry (`entries/`), to restore its state (`origins/`), and to turn a recorded request into a subject (`replay/`).
+
 /** Gives the entries of one experiment. */
 export interface Source extends Offer {
   /** The engine has run the cases of one subject when it asks for the next. */

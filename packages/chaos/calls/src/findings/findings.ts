@@ -17,6 +17,12 @@ import { isFailure, isFinding } from './policy.ts';
 import { ruleOf } from './rules/catalogue.ts';
 import { differencesIn } from './wording.ts';
 
+// A finding is one cause, however many cases show it.
+//
+// Three holds of `POST /spend` each lose an update of `cards.balance`. Each gives an occurrence: a violation with its case and its steps.
+// The rule of that violation, in `rules/`, names the traits that make its id, so all three become one finding. `policy.ts` decides whether
+// it fails the run, `damage.ts` describes it for the baseline file, and `locator.ts` finds its source line.
+
 type Context = Pick<Instruments, 'run' | 'application' | 'log' | 'waits'>;
 
 const ONLY_IN_TESTS = 'only tests run it inside the request, as with a job that production gives to a queue';

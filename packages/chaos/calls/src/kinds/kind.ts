@@ -4,6 +4,10 @@ import type { Call } from '../instruments/trace/call.ts';
 import type { Context } from './attempts/context.ts';
 import type { PairOutline } from './races/holds.ts';
 
+// Each file of this folder is one kind of case, such as "fail each call" or "race with a partner", and `catalogue.ts` lists them.
+// `repeat.ts` is a short example. The folders hold what several kinds share: `races/`, `faults/`, `start/` and `bursts/` each have their
+// way to disturb and their oracle, and `attempts/` has the checks around every attempt.
+
 export type Suite = 'races' | 'calls';
 
 /**

@@ -4,6 +4,12 @@ import type { Observed, Planned } from './observed.ts';
 import { type Partners, partnersIn } from './partners.ts';
 import type { Path } from './paths.ts';
 
+// The plan decides what is worth testing. It is pure: it sends no request, and `--try` prints it.
+//
+// Suppose that a source has shown 40 requests to `POST /orders`, of which 30 add an order, and 10 also use up a coupon. These are two paths,
+// and one request stands for each (`paths.ts`). Each path gets partners to race with (`partners.ts`, `conflicts/`). `jobs.ts` then lists the
+// work that is still due. `model/` describes requests and their rows, in the same way for every source.
+
 /** A line of the result, before any case. */
 export interface Row {
   readonly title: string;

@@ -17,7 +17,7 @@ import type { Line } from './masks.ts';
 import { isListed, isNamedCounter, isNamedMessage, isNamedNote, isNamedQueue, isNamedRecord } from './names.ts';
 import { isSent } from './roles.ts';
 
-/** The reason why a difference is a note, and no failure. `cases/findings/ignoring.ts` explains each. */
+/** The reason why a difference is a note, and no failure. `findings/ignoring.ts` explains each. */
 export type Excuse =
   | 'refusal'
   | 'retry'
@@ -67,7 +67,12 @@ const shareTable = (one: Fact, other: Fact): boolean =>
 export const isQueried = ({ subject }: Fact, lines: readonly Line[]): boolean =>
   lines.some(({ fact }) => fact.status?.meaning === 'ok' && fact.touches?.some((table) => isSameTable(table, subject)));
 
-/** Compares everything, and grades each difference by its consequence. A difference without an excuse fails. */
+/**
+ * Compares everything, and grades each difference by its consequence. A difference without an excuse fails.
+ *
+ * After a fault, a run lacks a row of `payments` and has one more of `error_log`. No run without a fault writes `error_log`, so that
+ * row belongs to the error path, and is a note. The payment has no excuse. `#excuseOf` lists the excuses in their order.
+ */
 export class Grader {
   readonly #grounds: Grounds;
   readonly #sound: readonly Line[];

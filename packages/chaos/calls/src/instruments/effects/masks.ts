@@ -55,7 +55,13 @@ const idOf = ({ kind, store, subject }: Fact, path: string): string =>
 const masked = (level: number, values: readonly string[] = []): string =>
   levels[level]!.apply(values).toSorted().join(', ');
 
-/** Learns which fields and tables vary between fault-free runs. */
+/**
+ * Learns which fields and tables vary between fault-free runs, so that a comparison hides those and nothing else.
+ *
+ * Three runs of one request insert an order with `total` 60, 60, 60 and `number` "A-17", "A-18", "A-19". The total needs no mask. The
+ * number gets the lowest of the `levels` at which the runs agree, here "digits", and is compared as "A#". Only runs without a fault
+ * teach masks, so a case cannot hide its own damage.
+ */
 export class Masks {
   /** Grows with each new mask. */
   version = 0;

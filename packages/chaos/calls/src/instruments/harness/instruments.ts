@@ -13,6 +13,13 @@ import { OutsideCalls } from './outside-calls.ts';
 import { Processes } from './processes.ts';
 import { Requester } from './requester.ts';
 
+// The instruments observe and disturb an application, and know nothing of cases or findings.
+//
+// When a request runs `update cards set balance = 40`, `trace/` records that call from the proxy, and `state/` reads the changed row from
+// the store. `effects/` turns the row into a fact that can be compared with other runs, and `rewind/` puts the store back. `harness/` sends
+// entries and takes such runs. `visibility/` finds the writes that none of these could see. `code/` maps a call to its source line,
+// `changes/` a diff to the endpoints that it touches, and `http/` replays a request.
+
 /** The means of one experiment to observe and to disturb the application. The knowledge about one entry is in its `Sampler`. */
 export type Instruments = ReturnType<typeof instrumentsOf>;
 

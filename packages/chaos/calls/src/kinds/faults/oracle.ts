@@ -19,6 +19,12 @@ import { isError } from '../../instruments/effects/status.ts';
 import { type Call, isSame } from '../../instruments/trace/call.ts';
 import { isTurn } from '../../instruments/trace/unscheduled.ts';
 
+// Judges the stored state after one call of a request has failed. The rule is all or nothing.
+//
+// A checkout inserts an order, and then lowers the stock. Two runs without a fault are the references: `whole` has both changes, and
+// `none` has neither. If the case fails the second statement and the request still responds with 201, the state must equal `whole`.
+// If the request responds with 500, it may equal either. An order beside an unchanged stock equals neither, and is `half-done`.
+
 /** The request without a fault. */
 export interface Expected {
   readonly whole: readonly Line[];

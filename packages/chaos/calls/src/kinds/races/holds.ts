@@ -3,6 +3,11 @@ import { type Call, countOf, findsNoMore, hasData, isOneOf } from '../../instrum
 import { callsBetweenLocks } from '../../instruments/trace/locks.ts';
 import { meets } from '../../instruments/trace/timers.ts';
 
+// Chooses the calls after which a race holds a request. Each hold is one case, so calls that would show the same interleaving get none.
+//
+// A purchase runs `select card`, `select shop`, `insert log`, `update card`, and its partner writes only `card`. A hold after `select card`
+// lets the partner change what has been read, and has the best rank. A hold after `select shop` would show the same race again.
+
 export interface Hold {
   /** The lane that is held after `point`. */
   readonly held: 0 | 1;

@@ -28,7 +28,13 @@ export interface Interleaving {
   readonly midJob?: MidJob | undefined;
 }
 
-/** Holds one request after a call, runs the other until it ends or waits, and releases the first. Null: the call was not made. */
+/**
+ * Forces one interleaving of two requests. Resolves with null where the held request does not make the call.
+ *
+ * 1. The proxy holds back the response to one call of A, such as `select balance`.
+ * 2. B runs until it ends, or until it waits, as for a lock that A holds.
+ * 3. The proxy releases A, which goes on with a balance that may now be stale.
+ */
 export async function interleave(
   context: Sampling,
   execution: Execution,

@@ -1,3 +1,4 @@
+import { type Compared, type Effect } from '../../cases/violation.ts';
 import { groupsOf } from '@qflow/core';
 import { compared, minorIn, type SecondSuccess, type Violation, withEffect } from '../../cases/violation.ts';
 import {
@@ -30,9 +31,49 @@ const WRONG_DATA: SecondSuccess = { isDataRight: false, isHarmless: false, lost:
 const isAccepted = ({ replies }: Ending, index: number): boolean => replies[index]?.outcome === 'accepted';
 const isSerial = ({ order }: Order): boolean => order.length === 2;
 
-/** The state has to be that of a run which has acknowledged every request that the race has. */
+/** A race beside the run without a race that it resembles most. */
+interface Comparison {
+  readonly race: Ending;
+  readonly expected: Expected;
+  readonly grader: Grader;
+  /** The runs that have accepted every request that the race has accepted. */
+  readonly possible: readonly Order[];
+  /** The possible runs, or the two serial orders where none is possible. */
+  readonly candidates: readonly Order[];
+  readonly nearest: Order;
+  readonly mismatch: Graded;
+  /** The lines of `mismatch` that have no excuse. */
+  readonly differing: readonly Line[];
+  /** The race differs only in stamps and change logs. */
+  readonly isNoise: boolean;
+  readonly evidence: Compared & { readonly effect: Effect };
+}
+
+/**
+ * Judges the stored state after a race, by comparing it with runs without a race.
+ *
+ * Two purchases A and B of 60 cents meet a card of 100. There are five such runs: A then B, B then A, A alone, B alone, and neither.
+ * In both serial orders the card ends at 40, and the second purchase is refused. A race may also refuse both, as after a deadlock,
+ * and must then equal "neither". But no run accepts both, so a race that does is wrong whatever it has stored.
+ *
+ * A race is right if its stores and reads equal those of a run that has accepted every request that the race has accepted.
+ * Otherwise the first rule below that fits names the violation.
+ */
 export function judgeState(race: Ending, expected: Expected, midJob?: MidJob): readonly Violation[] {
-  const { endings, contested: subject, isOfUnpausedJob } = expected;
+  const comparison = compareWithNearest(race, expected);
+  return (
+    overtakenJob(comparison, midJob) ??
+    bothAccepted(comparison) ??
+    soundState(comparison) ??
+    repeatedMessage(comparison) ??
+    unpausedJob(comparison) ??
+    staleRead(comparison) ??
+    noSerialOrder(comparison)
+  );
+}
+
+function compareWithNearest(race: Ending, expected: Expected): Comparison {
+  const { endings, contested } = expected;
   const possible = endings.filter((ending) => [0, 1].every((index) => permits(ending, race, index, expected)));
   const candidates = possible.length > 0 ? possible : endings.filter(isSerial);
   const grader = expected.graderFor({
@@ -40,84 +81,105 @@ export function judgeState(race: Ending, expected: Expected, midJob?: MidJob): r
     outcomes: candidates.map(({ lines }) => lines),
     others: endings.flatMap(({ lines }) => lines),
   });
-  const { ending, mismatch } = candidates
-    .map((one) => ({ ending: one, mismatch: grader.grade(one.lines, race.lines) }))
-    .reduce((nearest, next) => (distanceOf(next.mismatch) < distanceOf(nearest.mismatch) ? next : nearest));
+  const { nearest, mismatch } = candidates
+    .map((ending) => ({ nearest: ending, mismatch: grader.grade(ending.lines, race.lines) }))
+    .reduce((best, next) => (distanceOf(next.mismatch) < distanceOf(best.mismatch) ? next : best));
   const effect = { after: 'race', differences: mismatch } as const;
-  const evidence = { ...compared(mismatch, ending.name), subject, effect };
+  const evidence = { ...compared(mismatch, nearest.name), subject: contested, effect };
   const isNoise = noiseAmong(pairsIn(mismatch)) !== undefined;
-  const isMix = (): boolean =>
-    midJob !== undefined &&
-    storedIn(linesIn(mismatch)).length > 0 &&
-    // An acknowledged request that has left no trace is lost.
-    !endings.some(
-      ({ order, lines }) => order.length === 1 && isAccepted(race, 1 - order[0]!) && grader.matches(lines, race.lines),
-    ) &&
-    isSoundMix(
-      mismatch,
-      race.lines,
-      midJob,
-      endings.filter(isSerial).map(({ lines }) => lines),
-    );
-  const isBeforeJob =
-    possible.length === 0 &&
-    linesIn(mismatch).length > 0 &&
-    endings.every(({ order }) => order[0] === 0) &&
-    linesIn(mismatch).some(isOfUnpausedJob);
-  if (isMix() || isBeforeJob || (linesIn(mismatch).length > 0 && hasDroppedResult(race, possible, grader)))
-    return [{ rule: 'late-job', ...evidence }];
-  if (possible.length === 0) {
-    const loser = isAccepted(ending, 0) ? 1 : 0;
-    const statuses = { expected: ending.replies[loser]!.code, status: race.replies[loser]!.code };
-    const data = linesIn(mismatch).length === 0 ? judgeSecondSuccess(race, expected, grader) : WRONG_DATA;
-    const ofOtherData =
-      isNoise && judgeSecondSuccess(withoutNoise(race), { ...expected, endings: endings.map(withoutNoise) }, grader);
-    const violation = {
-      rule: 'both-accepted',
-      loser: LETTERS[loser],
-      isOtherAccepted: isAccepted(race, 1 - loser),
-      ...data,
-      ...statuses,
-      ...evidence,
-      ...(ofOtherData && { besideNoise: ofOtherData }),
-    } as const;
-    return [data.isHarmless ? { ...violation, rule: 'deleted-twice' } : violation];
-  }
-
   const differing = linesIn(mismatch);
-  if (differing.length === 0) {
-    const violations = [...judgeBodies(race, expected, grader), ...withEffect(effect, minorIn(mismatch, ending.name))];
-    const times = grader.grade(
-      [],
-      sameTimesIn(
-        race,
-        candidates.filter(({ lines }) => grader.matches(lines, race.lines)),
-      ),
-    );
-    if (times.extra.length === 0) return violations;
-    return [
-      { rule: 'no-serial-order', ...compared(times, ending.name), subject, effect: { ...effect, differences: times } },
-      ...violations,
-    ];
-  }
-  const stored = storedIn(differing);
-  if (mismatch.missing.length === 0 && mismatch.extra.every(grader.isMessage))
-    return [{ rule: 'repeated-message', repeats: mismatch.extra, ...evidence }];
-  if (stored.length > 0 && stored.every(isOfUnpausedJob)) return [{ rule: 'late-job', ...evidence }];
-  const isStale =
-    differing.some(isRead) &&
-    stored.every(
-      (line) => grader.isCopy(line) && (line.fact.expires !== undefined || isQueried(line.fact, race.lines)),
-    ) &&
-    !storedIn(race.lines).every(grader.isCopy);
-  if (isStale) return [{ rule: 'stale-read', after: 'race', ...evidence }];
-  const violation: Violation = { rule: 'no-serial-order', isMerge: isMerge(mismatch, endings), ...evidence };
-  // Noise fails no race, so the responses decide.
-  const ofBodies = isNoise
-    ? judgeBodies(withoutNoise(race), { ...expected, endings: endings.map(withoutNoise) }, grader)
-    : [];
-  return [...ofBodies, violation];
+  return { race, expected, grader, possible, candidates, nearest, mismatch, differing, isNoise, evidence };
 }
+
+/** Undefined where the rule does not fit. */
+type Judgement = readonly Violation[] | undefined;
+
+/** A request has run before or in the middle of the other's job. That order is sound, although no serial run has it. */
+function overtakenJob(comparison: Comparison, midJob: MidJob | undefined): Judgement {
+  const { race, expected, grader, possible, differing, evidence } = comparison;
+  if (differing.length === 0) return undefined;
+  const hasOneOrder = expected.endings.every(({ order }) => order[0] === 0);
+  const isBeforeJob = possible.length === 0 && hasOneOrder && differing.some(expected.isOfUnpausedJob);
+  const isInJob = midJob !== undefined && mixesOrders(comparison, midJob);
+  return isInJob || isBeforeJob || hasDroppedResult(race, possible, grader)
+    ? [{ rule: 'late-job', ...evidence }]
+    : undefined;
+}
+
+function mixesOrders({ race, expected: { endings }, grader, mismatch, differing }: Comparison, midJob: MidJob): boolean {
+  if (storedIn(differing).length === 0) return false;
+  // An acknowledged request that has left no trace is lost.
+  const losesRequest = endings.some(
+    ({ order, lines }) => order.length === 1 && isAccepted(race, order[0] === 0 ? 1 : 0) && grader.matches(lines, race.lines),
+  );
+  const serial = endings.filter(isSerial).map(({ lines }) => lines);
+  return !losesRequest && isSoundMix(mismatch, race.lines, midJob, serial);
+}
+
+/** The race has accepted a request that every other run refuses. That is harmless only for the likes of a second DELETE. */
+function bothAccepted(comparison: Comparison): Judgement {
+  const { race, expected, grader, possible, nearest, differing, isNoise, evidence } = comparison;
+  if (possible.length > 0) return undefined;
+  const loser = isAccepted(nearest, 0) ? 1 : 0;
+  const data = differing.length === 0 ? judgeSecondSuccess(race, expected, grader) : WRONG_DATA;
+  const violation = {
+    rule: 'both-accepted',
+    loser: LETTERS[loser],
+    isOtherAccepted: isAccepted(race, 1 - loser),
+    ...data,
+    expected: nearest.replies[loser]!.code,
+    status: race.replies[loser]!.code,
+    ...evidence,
+    ...(isNoise && { besideNoise: judgeSecondSuccess(...bothWithoutNoise(comparison), grader) }),
+  } as const;
+  return [data.isHarmless ? { ...violation, rule: 'deleted-twice' } : violation];
+}
+
+/** The state is right under the masks. The responses may still be wrong, and so may times that the masks hide. */
+function soundState({ race, expected, grader, candidates, nearest, mismatch, differing, evidence }: Comparison): Judgement {
+  if (differing.length > 0) return undefined;
+  const notes = withEffect(evidence.effect, minorIn(mismatch, nearest.name));
+  const violations = [...judgeBodies(race, expected, grader), ...notes];
+  const matching = candidates.filter(({ lines }) => grader.matches(lines, race.lines));
+  const times = grader.grade([], sameTimesIn(race, matching));
+  if (times.extra.length === 0) return violations;
+  const effect = { after: 'race', differences: times } as const;
+  return [{ rule: 'no-serial-order', ...compared(times, nearest.name), subject: evidence.subject, effect }, ...violations];
+}
+
+/** The only difference is a mail or a webhook that went out once more. */
+const repeatedMessage = ({ grader, mismatch: { missing, extra }, evidence }: Comparison): Judgement =>
+  missing.length === 0 && extra.every(grader.isMessage)
+    ? [{ rule: 'repeated-message', repeats: extra, ...evidence }]
+    : undefined;
+
+/** Only a job writes the rows that differ, and no run without a race could put that job off. */
+function unpausedJob({ expected, differing, evidence }: Comparison): Judgement {
+  const stored = storedIn(differing);
+  return stored.length > 0 && stored.every(expected.isOfUnpausedJob) ? [{ rule: 'late-job', ...evidence }] : undefined;
+}
+
+/** The data is right, but a read shows an old copy from a cache. */
+function staleRead({ race, grader, differing, evidence }: Comparison): Judgement {
+  const isCachedCopy = (line: Line): boolean =>
+    grader.isCopy(line) && (line.fact.expires !== undefined || isQueried(line.fact, race.lines));
+  const hasData = !storedIn(race.lines).every(grader.isCopy);
+  const isStale = differing.some(isRead) && storedIn(differing).every(isCachedCopy) && hasData;
+  return isStale ? [{ rule: 'stale-read', after: 'race', ...evidence }] : undefined;
+}
+
+/** Any other difference, such as a lost update. */
+function noSerialOrder(comparison: Comparison): readonly Violation[] {
+  const { expected, grader, mismatch, isNoise, evidence } = comparison;
+  // Noise fails no race, so the responses decide.
+  const ofBodies = isNoise ? judgeBodies(...bothWithoutNoise(comparison), grader) : [];
+  return [...ofBodies, { rule: 'no-serial-order', isMerge: isMerge(mismatch, expected.endings), ...evidence }];
+}
+
+const bothWithoutNoise = ({ race, expected }: Comparison): [Ending, Expected] => [
+  withoutNoise(race),
+  { ...expected, endings: expected.endings.map(withoutNoise) },
+];
 
 const withoutNoise = <End extends Ending>(ending: End): End => ({
   ...ending,

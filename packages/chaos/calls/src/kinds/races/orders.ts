@@ -31,7 +31,13 @@ const nameOf = (order: readonly number[]): string =>
     ? 'neither request'
     : order.map((index) => LETTERS[index]).join(', then ') + (order.length === 1 ? ' alone' : '');
 
-/** Two runs show which calls of a held entry always come. @throws NotServed */
+/**
+ * Runs a pair without a race, which gives the oracle its references and the plan its calls.
+ *
+ * "A, then B" and "B, then A" run at once. "A alone", "B alone" and "neither" wait for `complete`, since most races end as a serial
+ * order does. Where the entries have jobs, each order also runs with its jobs last. Two runs show which calls always come.
+ * @throws NotServed
+ */
 export async function learnOrders(context: Sampling, pair: Pair): Promise<Orders> {
   const { sampler } = context;
   const { follows, effect } = pair.entries[1];

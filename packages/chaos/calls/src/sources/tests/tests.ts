@@ -24,6 +24,14 @@ import { confine } from './worker/confinement.ts';
 import { describeNoSandbox, explainInTests, reasonAfterMiss, WITHOUT_STORE } from './worker/wording.ts';
 import type { Worker } from './worker/worker.ts';
 
+// All of `qflow-chaos test`. The application runs inside its own tests, where an adapter can pause it.
+//
+// 1. `observe/` runs the user's command once. It notes that `test_spend` sends `POST /spend`, with its status and its statements.
+// 2. `plan/` chooses the requests that are worth a replay, and makes paths of their effects.
+// 3. `execute/` runs only the tests of those requests again, on several workers.
+// 4. `worker/` pauses `test_spend` just before its request. The paused process then serves every case of that request, and the stores are
+//    rewound between them.
+
 interface Stages {
   readonly observed: ObservedTests;
   readonly work: TestWork;

@@ -46,7 +46,12 @@ export interface Work extends Pick<Round, 'isSkipped' | 'isLate' | 'onReplay' | 
   isIndispensable(observation: Observation): boolean;
 }
 
-/** Runs the chosen tests on the workers, again and again, until each pause plan has been made or given up. */
+/**
+ * Runs the chosen tests on the workers, again and again, until each pause has been made or given up.
+ *
+ * In one round, each worker starts the command once with its share of the tests. If `test_refund` then never sends its request, since
+ * it needs the rows of an earlier test, `Attempts` gives it more company in the next round: its file, and at last the whole suite.
+ */
 export class Rounds {
   readonly #pool: Pool;
   readonly #observed: ObservedTests;

@@ -23,7 +23,12 @@ import { offerOfTests, type Work } from './rounds.ts';
 /** A request may take another path in each run. After so many pauses without a job, it gets no more. */
 const MOST_VAIN_PAUSES = 3;
 
-/** The replays and the jobs that the requests of the tests need. Each new replay renews the plan. */
+/**
+ * The replays and the jobs that the requests of the tests need. For tests, planning and execution are a loop.
+ *
+ * The observed run shows only statements. So a worker first pauses `test_spend` before its `POST /spend`, and replays that request
+ * once, which shows the changed rows. Each such replay renews the plan. A pause then runs every job that the plan has for it.
+ */
 export class TestWork implements Work {
   readonly schedule: Schedule;
   readonly suites: readonly Suite[];
@@ -116,9 +121,9 @@ export class TestWork implements Work {
   };
 
   readonly onReplay = (replay: Replay, pauses: Pauses, worker: Worker): AsyncIterable<Subject> =>
-    this.#pausePlan(replay, pauses, worker);
+    this.#subjectsIn(replay, pauses, worker);
 
-  async *#pausePlan(replay: Replay, pauses: Pauses, { instruments: { stores, run } }: Worker): AsyncIterable<Subject> {
+  async *#subjectsIn(replay: Replay, pauses: Pauses, { instruments: { stores, run } }: Worker): AsyncIterable<Subject> {
     const { replays } = this.#replayLog;
     if (replay.effect !== undefined)
       for (const key of stores.foreignKeys) this.#foreignKeys.set(JSON.stringify(key), key);
