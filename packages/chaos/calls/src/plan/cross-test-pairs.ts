@@ -1,4 +1,4 @@
-import { accessOf, conflictOf, isLikely, ranked } from './conflicts.ts';
+import { accessOf, conflictOf, isLikely, ranked } from './conflicts/columns.ts';
 import type { Exchange, Write } from './model/exchange.ts';
 import { canBorrow } from './model/invocation.ts';
 import { loginOf } from './model/values.ts';

@@ -1,11 +1,11 @@
 import { groupsOf } from '@qflow/core';
-import type { Change } from '../instruments/state/stores.ts';
-import { type Call, plainTable } from '../instruments/trace/call.ts';
-import { isCrossedAt, lockOrdersIn, tableLockedBy, transactionsIn } from '../instruments/trace/locks.ts';
-import { changedCells } from './effects.ts';
-import type { Exchange } from './model/exchange.ts';
-import { conditionWordsOf } from './model/footprint.ts';
-import { isSameRow, type Row } from './model/rows.ts';
+import type { Change } from '../../instruments/state/stores.ts';
+import { type Call, plainTable } from '../../instruments/trace/call.ts';
+import { isCrossedAt, lockOrdersIn, tableLockedBy, transactionsIn } from '../../instruments/trace/locks.ts';
+import { changedCells } from '../effects.ts';
+import type { Exchange } from '../model/exchange.ts';
+import { conditionWordsOf } from '../model/footprint.ts';
+import { isSameRow, type Row } from '../model/rows.ts';
 
 /** The ways in which two entries may hurt each other. The first four have a known bug behind them, and are tried first. */
 const REASONS = ['stale save', 'lock order', 'removal', 'check', 'same table', 'read'] as const;
