@@ -1,4 +1,4 @@
-import { accessOf, conflictOf, isLikely, ranked } from './conflicts/columns.ts';
+import { type Access, accessOf, type Conflict, conflictOf, isLikely, ranked } from './conflicts/columns.ts';
 import type { Exchange, Write } from './model/exchange.ts';
 import { canBorrow } from './model/invocation.ts';
 import { loginOf } from './model/values.ts';
@@ -19,59 +19,84 @@ export interface CrossTestPair {
   readonly tries?: 'one way' | 'both ways';
 }
 
+/** A path with its place in the order in which paths prefer to be the owner of a pair. */
+interface Candidate {
+  readonly path: Path;
+  readonly access: Access;
+  readonly rank: number;
+}
+
 /**
- * All pairs with a conflict, those of each owner in the order in which they are tried. Each belongs to one path, so none runs twice.
- * @param haveMet within one test
+ * Finds the pairs whose requests come from different tests. The pairs of each owner are in the order in which they are tried.
+ *
+ * `test_rename` renames a check, and `test_ping` pings one. The two requests can race only inside one of those tests, the owner, where
+ * the other request takes the owner's ids and login. Each pair has one owner, so that none runs twice.
+ * @param haveMet the two are a pair within one test already
  * @param isBothWays the case of `--case` may come from a run in which the other path was the owner
  */
 export function crossTestPairsIn(
-  observed: Observed,
+  { paths, traffic }: Observed,
   haveMet: (one: Write, other: Write) => boolean,
   isBothWays: boolean,
-) {
-  const { paths, traffic } = observed;
-  const ranks = new Map(traffic.exchanges.map((one, rank) => [one, rank]));
-  const byNeeds = (one: Path, other: Path): number => onlyAdds(one) - onlyAdds(other) || idsIn(one) - idsIn(other);
+): readonly CrossTestPair[] {
+  const placeOf = ({ sample }: Path): number => traffic.exchanges.indexOf(sample);
   const all = paths.all
     .filter((path) => !isWeak(path) && !paths.isSkipped(path.sample))
-    .sort((one, other) => byNeeds(one, other) || ranks.get(one.sample)! - ranks.get(other.sample)!);
-  const accesses = new Map(all.map((path) => [path, accessOf(path.sample)]));
-  const conflictWith = (owner: Path, other: Path) => conflictOf(accesses.get(owner)!, accesses.get(other)!);
+    .sort((one, other) => onlyAdds(one) - onlyAdds(other) || idsIn(one) - idsIn(other) || placeOf(one) - placeOf(other))
+    .map((path, rank): Candidate => ({ path, access: accessOf(path.sample), rank }));
 
-  /** The test that has all rows and a login for both gets the pair, and then that of an entry which may undo the other. */
-  function claimOf(owner: Path, other: Path): number {
-    if (!mayBorrow(owner, other)) return Number.MIN_SAFE_INTEGER;
-    return Number(conflictWith(owner, other)?.undoes === true) - 2 * lacksOf(owner, other);
-  }
-
-  return all.flatMap((owner, place) => {
-    const isOwner = (other: Path, at: number): boolean =>
-      (claimOf(owner, other) - claimOf(other, owner) || place - at) > 0 || (isBothWays && mayBorrow(owner, other));
-    const pairs = all
-      .flatMap((other, at) => {
-        const conflict = other === owner ? undefined : conflictWith(owner, other);
-        if (conflict === undefined || !isOwner(other, at) || haveMet(other.sample, owner.sample)) return [];
-        return { other, conflict };
-      })
-      .sort((one, next) => sharedLength(owner, next.other) - sharedLength(owner, one.other));
-    const possible = ranked(pairs, ({ other }) => other.endpoint.name).filter(({ other }) => mayBorrow(owner, other));
-    // Most entries read what some other one writes, and few suffer from it.
-    const furtherReads = possible.filter((one) => one.conflict.reason === 'read').slice(1);
-    const tried = possible.filter((one) => !furtherReads.includes(one)).slice(0, MOST_CROSS_TEST_PAIRS.tried);
-    return [...new Set([...tried, ...pairs])].map((pair, turn): CrossTestPair => {
-      const { other, conflict } = pair;
-      const mayTurn =
-        turn < MOST_CROSS_TEST_PAIRS.turned && isLikely(conflict) && mayBorrow(other, owner) && !isBothWays;
-      return { owner, other, ...(turn < tried.length && { tries: mayTurn ? 'both ways' : 'one way' }) };
+  return all.flatMap((owner) => {
+    const partners = all.flatMap((other) => {
+      const conflict = other === owner ? undefined : conflictOf(owner.access, other.access);
+      if (conflict === undefined || haveMet(other.path.sample, owner.path.sample)) return [];
+      const belongsHere = isOwner(owner, other) || (isBothWays && mayBorrow(owner.path, other.path));
+      return belongsHere ? { other: other.path, conflict } : [];
     });
+    return inOrderOfTries(owner.path, partners, !isBothWays);
   });
+}
+
+/** The test with the rows and the login for both requests is the owner. In a tie, the later path is. */
+function isOwner(candidate: Candidate, guest: Candidate): boolean {
+  const advantage = ownerScore(candidate, guest) - ownerScore(guest, candidate);
+  return advantage === 0 ? candidate.rank > guest.rank : advantage > 0;
+}
+
+function ownerScore(owner: Candidate, guest: Candidate): number {
+  if (!mayBorrow(owner.path, guest.path)) return Number.MIN_SAFE_INTEGER;
+  const mayUndoGuest = conflictOf(owner.access, guest.access)?.undoes === true;
+  return Number(mayUndoGuest) - 2 * countMissing(owner.path, guest.path);
+}
+
+/** @param mayTurn a likely partner that meets no row in the owner's test gets a try in its own */
+function inOrderOfTries(
+  owner: Path,
+  partners: readonly { readonly other: Path; readonly conflict: Conflict }[],
+  mayTurn: boolean,
+): readonly CrossTestPair[] {
+  const nearestFirst = partners.toSorted(
+    (one, next) => sharedLength(owner, next.other) - sharedLength(owner, one.other),
+  );
+  const possible = ranked(nearestFirst, ({ other }) => other.endpoint.name).filter(({ other }) =>
+    mayBorrow(owner, other),
+  );
+  // Most entries read what some other one writes, and few suffer from it.
+  const furtherReads = possible.filter((one) => one.conflict.reason === 'read').slice(1);
+  const tried = possible.filter((one) => !furtherReads.includes(one)).slice(0, MOST_CROSS_TEST_PAIRS.tried);
+  return [
+    ...tried.map(({ other, conflict }, turn): CrossTestPair => {
+      const turns = mayTurn && turn < MOST_CROSS_TEST_PAIRS.turned && isLikely(conflict) && mayBorrow(other, owner);
+      return { owner, other, tries: turns ? 'both ways' : 'one way' };
+    }),
+    ...nearestFirst.filter((one) => !tried.includes(one)).map(({ other }) => ({ owner, other })),
+  ];
 }
 
 const mayBorrow = ({ sample: owner }: Path, { sample: other }: Path): boolean =>
   canBorrow(owner.invocation, other.invocation, owner.hasDjango) && !other.invocation.isGuessed;
 
 /** The number of tables that the other entry names, and in which the owner has no row. A login counts too. */
-function lacksOf({ sample: owner }: Path, { sample: other }: Path): number {
+function countMissing({ sample: owner }: Path, { sample: other }: Path): number {
   const tables = owner.footprint?.rows.map(({ table }) => table) ?? [];
   const { namings = [] } = other.footprint ?? {};
   const hasLogin = ({ invocation }: Exchange): boolean => Object.keys(loginOf(invocation)).length > 0;

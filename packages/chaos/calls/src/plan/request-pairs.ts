@@ -1,9 +1,7 @@
-import { isNamedRecord } from '../instruments/effects/names.ts';
-import { jsonIn } from '../instruments/http/message.ts';
+import { groupsOf } from '@qflow/core';
 import type { Change, ForeignKey } from '../instruments/state/stores.ts';
-import { isSameTable } from '../instruments/trace/call.ts';
+import { hasTouched, idOf, relevanceOf, rowConflictOf, rowsChangedBy, sameRowsIn } from './conflicts/rows.ts';
 import type { Traffic } from './endpoints.ts';
-import { isDeletion } from './model/endpoint-names.ts';
 import type { Exchange, Write } from './model/exchange.ts';
 import { isRepeat } from './model/invocation.ts';
 
@@ -34,91 +32,57 @@ export interface RequestPair {
   readonly isInRecords?: boolean;
 }
 
-const idOf = ({ service, table, key }: Change): string => `${service} ${table} ${key}`;
-
-type Row = Change & { readonly isRecord: boolean };
-
-function dataOf(write: Write, traffic: Traffic): readonly Row[] {
-  const tables = traffic.tablesOf(write);
-  return write.changes
-    .filter(({ table }) => tables.includes(table))
-    .map((change) => ({ isRecord: tables.length > 1 && isNamedRecord({ subject: change.table }), ...change }));
-}
-
-/** @param links the pairs of rows by which two requests meet */
-const relevanceOf = (links: readonly (readonly Row[])[]): Pick<RequestPair, 'isInRecords'> =>
-  links.every((rows) => rows.some(({ isRecord }) => isRecord)) ? { isInRecords: true } : {};
-
 /** Where only some pairs are tested, those that meet in data come first. */
 export const byRelevance = (one: Pick<RequestPair, 'isInRecords'>, other: Pick<RequestPair, 'isInRecords'>): number =>
   Number(one.isInRecords === true) - Number(other.isInRecords === true);
 
 /** The later writes that change a row of this one, the nearest first. `isNew`: this one has added that row. */
 export function followUpsIn(traffic: Traffic, first: Write) {
-  const own = new Map(dataOf(first, traffic).map((row) => [idOf(row), row]));
+  const own = rowsChangedBy(first, traffic);
   return traffic.exchanges
     .slice(first.place + 1)
     .filter(traffic.isWrite)
     .slice(0, FARTHEST)
     .flatMap((second) => {
-      const links = dataOf(second, traffic)
-        .filter((row) => row.before && own.has(idOf(row)))
-        .map((row) => [own.get(idOf(row))!, row] as const);
+      const existing = rowsChangedBy(second, traffic).filter(({ before }) => before);
+      const links = sameRowsIn(own, existing);
       return links.length === 0 || isRepeat(first.invocation, second.invocation)
         ? []
         : { first, second, isNew: links.some(([{ before }]) => !before), ...relevanceOf(links) };
     });
 }
 
-/** Lists of alternatives: the first of each list that replays is raced. @param kindOf one pair stands for all of the same two kinds */
+/**
+ * Finds the pairs within one sequence: a recording, or one test.
+ *
+ * A test adds a line to a cart, and then closes that cart. Both requests change the cart's row, so they are a pair, and both are later
+ * sent from the state before the first. Each result is a list of alternatives, of which the first that replays is raced.
+ * @param kindOf one pair stands for all of the same two kinds
+ */
 export function requestPairsIn(
   traffic: Traffic,
   foreignKeys: readonly ForeignKey[],
   kindOf = ({ endpoint }: Exchange) => endpoint,
 ): readonly (readonly RequestPair[])[] {
   const writes = traffic.exchanges.filter(traffic.isWrite);
-  const rowsOf = new Map(writes.map((write) => [write, dataOf(write, traffic)]));
-  const groups = new Map<string, RequestPair[]>();
-  function add(key: string, requestPair: RequestPair): void {
-    if (!groups.has(key)) groups.set(key, []);
-    groups.get(key)!.push(requestPair);
-  }
-
-  for (const [at, first] of writes.entries()) {
-    // A request on a row that is made in between cannot run before that.
-    const made = new Set<string>();
+  const writers = writes.map((write) => ({ write, rows: rowsChangedBy(write, traffic) }));
+  const found: RequestPair[] = [];
+  for (const [at, first] of writers.entries()) {
+    const added = new Set<string>();
+    const isOld = (row: Change): boolean => row.before !== undefined && !added.has(idOf(row));
     let previous = first;
-    for (const second of writes.slice(at + 1, at + 1 + FARTHEST)) {
-      for (const row of rowsOf.get(previous)!) if (row.before === undefined) made.add(idOf(row));
+    for (const second of writers.slice(at + 1, at + 1 + FARTHEST)) {
+      for (const row of previous.rows) if (row.before === undefined) added.add(idOf(row));
       previous = second;
-      const isOld = (row: Change): boolean => row.before !== undefined && !made.has(idOf(row));
-      const orphansOf = (remover: Write, maker: Write) => {
-        const parents = rowsOf.get(remover)!.filter((parent) => isOld(parent) && hasTouched(maker, parent));
-        const children = rowsOf.get(maker)!.filter(({ before }) => before === undefined);
-        return children.flatMap((child) =>
-          parents
-            .filter((parent) => takesAway(remover, parent, child) && isChildOf(child, parent, foreignKeys))
-            .map((parent) => [parent, child]),
-        );
-      };
-      const own = new Map(rowsOf.get(first)!.flatMap((row) => (isOld(row) ? [[idOf(row), row]] : [])));
-      const shared = rowsOf.get(second)!.flatMap((row) => (own.has(idOf(row)) ? [[own.get(idOf(row))!, row]] : []));
-      const reasons = [
-        ['parent and child', [...orphansOf(first, second), ...orphansOf(second, first)]],
-        ['same row', shared],
-      ] as const;
-      const [requestPair] = reasons
-        .flatMap(([why, links]): RequestPair[] =>
-          links.length === 0 ? [] : [{ first, second, why, ...relevanceOf(links) }],
-        )
-        .sort(byRelevance);
-      if (requestPair && !isRepeat(first.invocation, second.invocation))
-        add([first, second].map(kindOf).sort().join('\n'), requestPair);
+      const conflict = rowConflictOf(first, second, isOld, foreignKeys);
+      if (conflict && !isRepeat(first.write.invocation, second.write.invocation))
+        found.push({ first: first.write, second: second.write, ...conflict });
     }
   }
+  const groups = groupsOf(found, ({ first, second }) => [first, second].map(kindOf).sort().join('\n'));
   const distanceOf = ({ first, second, why }: RequestPair): number =>
     second.place - first.place + (why === 'same row' ? traffic.exchanges.length : 0);
-  const nearest = [...groups.values()].map((group) =>
+  const nearest = groups.map((group) =>
     group.sort((one, other) => byRelevance(one, other) || distanceOf(one) - distanceOf(other)).slice(0, CANDIDATES),
   );
   return [...nearest, ...refusalsIn(traffic, writes, kindOf)];
@@ -147,39 +111,4 @@ function refusalsIn(
       );
   }
   return [...groups.values()];
-}
-
-const hasTouched = ({ touches }: Exchange, { table }: Change): boolean =>
-  touches.some((one) => isSameTable(one, table));
-
-/** It deletes the parent, marks it as deleted, or changes it together with its children. */
-const takesAway = (remover: Exchange, parent: Change, child: Change): boolean =>
-  parent.after === undefined ||
-  isDeletion(remover.endpoint) ||
-  (remover.writes.some((table) => isSameTable(table, child.table)) &&
-    !remover.changes.some(({ table, before }) => table === child.table && before === undefined));
-
-/** By a declared foreign key, or else by the values of the parent's key. A small number also needs a column that is named after the parent. */
-function isChildOf(child: Change, parent: Change, foreignKeys: readonly ForeignKey[]): boolean {
-  const cells = jsonIn(child.after!) ?? {};
-  const ofParent = jsonIn(parent.before!) ?? {};
-  const declared = foreignKeys.filter(({ table, target }) => table === child.table && target === parent.table);
-  if (declared.length > 0) return declared.some(({ column, targetColumn }) => cells[column] === ofParent[targetColumn]);
-  const parts = parent.key.split(/[(),'"]+/);
-  const key = [...new Set(Object.values(ofParent).map(String))].filter(
-    (value) => value !== '' && parts.includes(value),
-  );
-  const refers = (column: string): boolean =>
-    column
-      .toLowerCase()
-      .split('_')
-      .some((word) => word.length > 2 && parent.table.toLowerCase().includes(word.replace(/id$/, '')));
-  return (
-    key.length > 0 &&
-    key.every((value) =>
-      Object.entries(cells).some(
-        ([column, cell]) => String(cell) === value && (!/^\d+$/.test(value) || refers(column)),
-      ),
-    )
-  );
 }

@@ -4,8 +4,8 @@ import { type Call, plainTable } from '../../instruments/trace/call.ts';
 import { isCrossedAt, lockOrdersIn, tableLockedBy, transactionsIn } from '../../instruments/trace/locks.ts';
 import { changedCells } from '../effects.ts';
 import type { Exchange } from '../model/exchange.ts';
-import { conditionWordsOf } from '../model/footprint.ts';
-import { isSameRow, type Row } from '../model/rows.ts';
+
+// Conflicts by tables and columns, for two requests of different tests. `tables.ts` has the overview.
 
 /** The ways in which two entries may hurt each other. The first four have a known bug behind them, and are tried first. */
 const REASONS = ['stale save', 'lock order', 'removal', 'check', 'same table', 'read'] as const;
@@ -47,7 +47,7 @@ const common = (some: readonly string[], others: readonly string[]) =>
   some.filter((one) => others.includes(one)).length;
 
 /** The changes of an entry without caches and queues. A row in which only times change counts only where a write has no other. */
-function dataOf({ changes, isRead }: Exchange): readonly Change[] {
+export function dataChangedBy({ changes, isRead }: Exchange): readonly Change[] {
   const stored = changes.filter(({ expires, isOfQueueLibrary }) => !expires && !isOfQueueLibrary);
   const isStamp = (change: Change): boolean =>
     change.before !== undefined &&
@@ -59,7 +59,7 @@ function dataOf({ changes, isRead }: Exchange): readonly Change[] {
 export function accessOf(exchange: Exchange): Access {
   const { calls: all, touches, footprint } = exchange;
   const calls = all.filter(({ isOfJob, kind }) => !isOfJob && (kind === 'read' || kind === 'write'));
-  const changes = dataOf(exchange);
+  const changes = dataChangedBy(exchange);
   const tablesOf = (some: typeof changes) => distinct(some.map(({ table }) => plainTable(table)));
   const cells = changes.flatMap((change) =>
     changedCells(change).map(({ column, step }) => ({
@@ -169,35 +169,4 @@ export function ranked<One extends { readonly conflict: Conflict }>(
   const firsts = groupsOf(likely!, endpointOf).map(([first]) => first!);
   const rest = likely!.filter((one) => !firsts.includes(one));
   return [...inTurns(firsts, ({ conflict }) => conflict.reason), ...inTurns([...rest, ...others!], endpointOf)];
-}
-
-/** Whether two replays from one state deal with the same row. */
-export function haveCommonRow(one: Exchange, other: Exchange): boolean {
-  const rowsOf = ({ footprint }: Exchange): readonly Row[] => footprint?.rows ?? [];
-  const isUsedBy = (user: Exchange, row: Row): boolean => rowsOf(user).some((own) => isSameRow(own, row));
-  function disturbs(writer: Exchange, reader: Exchange): boolean {
-    const tables = dataOf(writer).map(({ table }) => plainTable(table));
-    return (writer.footprint?.written ?? []).some((row) => {
-      const calls = reader.calls.filter(({ touches }) => touches.some((table) => plainTable(table) === row.table));
-      const isParent = reader.footprint?.written.some(({ parents }) => parents.some((own) => isSameRow(own, row)));
-      if (!tables.includes(row.table)) return false;
-      if (!row.isNew && isUsedBy(reader, row)) return calls.length > 0 || isParent === true;
-      // The reader may count or list the rows among which this one is.
-      const isInScope = row.parents.length === 0 || row.parents.some((parent) => isUsedBy(reader, parent));
-      return isInScope && calls.some((call) => call.kind === 'read' && !asksForOneRow(call, reader));
-    });
-  }
-  const isLockedBy = ({ calls }: Exchange, row: Row): boolean =>
-    calls.some((call) => tableLockedBy(call) === row.table);
-  return (
-    disturbs(one, other) ||
-    disturbs(other, one) ||
-    rowsOf(one).some((row) => isUsedBy(other, row) && isLockedBy(one, row) && isLockedBy(other, row))
-  );
-}
-
-function asksForOneRow(call: Call, { footprint }: Exchange): boolean {
-  const table = plainTable(call.touches[0]!);
-  const keys = footprint?.namings.flatMap(({ row, column }) => (row.table === table ? column.toLowerCase() : [])) ?? [];
-  return call.touches.length === 1 && conditionWordsOf(call).some((word) => ['id', '_id', ...keys].includes(word));
 }

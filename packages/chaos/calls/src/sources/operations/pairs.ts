@@ -4,8 +4,7 @@ import { itemOrigin } from '../../engine/origins/item.ts';
 import type { Entry } from '../../instruments/harness/entry.ts';
 import type { Instruments } from '../../instruments/harness/instruments.ts';
 import { callsOf, type Reference, type Sampling } from '../../instruments/harness/sampler.ts';
-import { type Call, isSameTable } from '../../instruments/trace/call.ts';
-import { meets } from '../../instruments/trace/timers.ts';
+import { mayConflictByCalls } from '../../plan/conflicts/tables.ts';
 import { readOf, variantOf, type Written } from './entries.ts';
 
 /** @property first is `entry`, or its variant for an item that has been through `prefix` */
@@ -17,20 +16,10 @@ interface Tested {
   readonly all: readonly Written[];
 }
 
-/** Two operations can race only where one touches a table that the other writes, or one that refers to it. */
 async function whyApart({ requester, stores, run }: Instruments, plain: Reference, other: Entry) {
   if (run.selection === 'all' || typeof run.selection === 'object') return undefined;
   const { calls, reply } = await requester.profileOf(other);
-  const related = (table: string) =>
-    stores.foreignKeys.flatMap((key) => (isSameTable(key.target, table) ? key.table : []));
-  const widened = (call: Call): Call => ({ ...call, writes: [...call.writes, ...call.writes.flatMap(related)] });
-  const others = calls.map(widened);
-  if (
-    reply.outcome !== 'accepted' ||
-    others.some(({ mayWrite }) => mayWrite) ||
-    callsOf(plain).some((call) => meets(widened(call), others))
-  )
-    return undefined;
+  if (reply.outcome !== 'accepted' || mayConflictByCalls(callsOf(plain), calls, stores.foreignKeys)) return undefined;
   return 'they share no table; --all-cases races them too';
 }
 

@@ -1,12 +1,13 @@
 import type { Route } from '@qflow/adapters';
 import type { Statement } from '../../instruments/trace/statement.ts';
+import type { TableUse } from '../../plan/conflicts/tables.ts';
 import type { Exchange } from '../../plan/model/exchange.ts';
 import type { Invocation } from '../../plan/model/invocation.ts';
 import type { UntestedReason } from '../../plan/model/untested.ts';
 import type { Login } from '../../plan/model/values.ts';
 
 /** The calls of an invocation, without their arguments. Invocations with the same calls share one such object. */
-export interface Statements {
+export interface Statements extends TableUse {
   readonly all: readonly Statement[];
   /** Stands for the shapes of all its calls. */
   readonly digest: string;
@@ -14,12 +15,6 @@ export interface Statements {
   readonly digestOfWrites: string;
   /** Such as `adds lines; changes carts`. Empty where it writes nothing. */
   readonly summary: string;
-  readonly touches: readonly string[];
-  /** The tables that get new rows, and the services that get a message. */
-  readonly adds: readonly string[];
-  /** The tables whose existing rows it changes or removes. */
-  readonly changes: readonly string[];
-  readonly removes: readonly string[];
 }
 
 export interface Outcome {

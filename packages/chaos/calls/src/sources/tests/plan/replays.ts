@@ -1,11 +1,10 @@
 import type { KnownTraffic } from '@qflow/core';
 import { groupsOf } from '@qflow/core';
 import { digestOf } from '../../../cases/case-id.ts';
-import { isAmong } from '../../../instruments/trace/call.ts';
+import { mayConflictInTest, writesTableOf } from '../../../plan/conflicts/tables.ts';
 import { MOST_TRIES } from '../../../plan/jobs.ts';
-import { isDeletion } from '../../../plan/model/endpoint-names.ts';
 import { CAUSES, FARTHEST } from '../../../plan/request-pairs.ts';
-import { hasSucceeded, type Observation, type Statements } from '../observation.ts';
+import { hasSucceeded, type Observation } from '../observation.ts';
 
 // Statements only choose what to replay. A path is the effect that a replay then has, since one statement may change any column.
 
@@ -71,25 +70,6 @@ export function chooseReplays(group: Group, needsMore: boolean): readonly Observ
   return [...chosen];
 }
 
-const shares = (some: readonly string[], others: readonly string[]): boolean =>
-  some.some((one) => isAmong(one, others));
-
-const writesWhereLooks = (writer: Statements, reader: Statements): boolean =>
-  shares([...writer.adds, ...writer.changes], reader.touches);
-
-/** Whether the two may have a likely conflict: each writes where the other looks, or one removes rows there. */
-export const mayBeLent = ({ statements: one }: Observation, { statements: other }: Observation): boolean =>
-  (writesWhereLooks(one, other) && writesWhereLooks(other, one)) ||
-  shares(one.removes, other.touches) ||
-  shares(other.removes, one.touches);
-
-/** Whether both may change one row, or one may take away a row that the other needs. */
-function mayConflict(one: Observation, other: Observation): boolean {
-  const takesAway = ({ statements, endpoint }: Observation, { statements: { touches } }: Observation): boolean =>
-    shares(isDeletion(endpoint) || statements.changes.length > 1 ? statements.changes : statements.removes, touches);
-  return shares(one.statements.changes, other.statements.changes) || takesAway(one, other) || takesAway(other, one);
-}
-
 const isRefusal = ({ isRead, outcome, statements }: Observation): boolean =>
   !isRead &&
   outcome !== undefined &&
@@ -114,10 +94,10 @@ function stretchesIn(test: readonly Observation[]): readonly Stretch[] {
     });
     if (writes(second)) {
       earlier.push(second);
-      const met = near.filter((first) => first.isEvent || mayConflict(first, second));
+      const met = near.filter((first) => first.isEvent || mayConflictInTest(first, second));
       return groupsOf(met, kindOf).map((same) => stretchFrom(same.at(-1)!));
     }
-    const causes = near.filter(({ statements }) => writesWhereLooks(statements, second.statements)).slice(-CAUSES);
+    const causes = near.filter(({ statements }) => writesTableOf(statements, second.statements)).slice(-CAUSES);
     return isRefusal(second) && causes.length > 0 ? [stretchFrom(causes[0]!, causes.at(-1))] : [];
   });
 }
@@ -153,7 +133,7 @@ export function replaysForLimits(observations: readonly Observation[]): readonly
       if (next?.outcome === undefined || next.outcome.status >= 500 || writes(next)) return [];
       const { adds, changes, removes } = last.statements;
       const usesUp = writes(last) && adds.length + changes.length > removes.length;
-      const isLimit = usesUp && last.isRepeatable && !last.isRead && writesWhereLooks(last.statements, next.statements);
+      const isLimit = usesUp && last.isRepeatable && !last.isRead && writesTableOf(last.statements, next.statements);
       return isLimit ? { last, accepted: same.slice(0, place).filter(writes).length } : [];
     }),
   );

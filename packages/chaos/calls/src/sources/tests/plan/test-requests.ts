@@ -2,6 +2,7 @@ import { groupsOf, type KnownCoverage, KnownTraffic } from '@qflow/core';
 import { digestOf } from '../../../cases/case-id.ts';
 import { matchesEndpoint } from '../../../instruments/http/routes.ts';
 import type { ForeignKey } from '../../../instruments/state/stores.ts';
+import { mayConflictAcrossTests } from '../../../plan/conflicts/tables.ts';
 import { Traffic, untestedReasonIn } from '../../../plan/endpoints.ts';
 import type { Filter } from '../../../plan/filter.ts';
 import { type Exchange, isSuccess } from '../../../plan/model/exchange.ts';
@@ -11,16 +12,7 @@ import { Usage } from '../../../plan/noise.ts';
 import { type Observed, type Planned, plannedPath, type Untestable } from '../../../plan/observed.ts';
 import { nameOfPath, type Path, Paths, pathWith, type Samples } from '../../../plan/paths.ts';
 import { hasSucceeded, type Observation, type Replay, type ReplayLog } from '../observation.ts';
-import {
-  byName,
-  chooseReplays,
-  type Group,
-  groupsIn,
-  knownIn,
-  mayBeLent,
-  replaysForLimits,
-  replaysForPairs,
-} from './replays.ts';
+import { byName, chooseReplays, type Group, groupsIn, knownIn, replaysForLimits, replaysForPairs } from './replays.ts';
 
 /** An effect that so many GET endpoints have is a habit of every request, such as a row that is made on first use. */
 const HABIT = 2;
@@ -75,7 +67,8 @@ export class TestRequests {
     this.#groups = groupsIn(sendable);
     const wanted = this.#groups.filter(([first]) => wants(first!.endpoint));
     const partners = this.#groups.filter(
-      ([first]) => hasRaces && !wants(first!.endpoint) && wanted.some(([other]) => mayBeLent(first!, other!)),
+      ([first]) =>
+        hasRaces && !wants(first!.endpoint) && wanted.some(([other]) => mayConflictAcrossTests(first!, other!)),
     );
     this.#limits = hasRaces ? replaysForLimits(sendable).filter(({ endpoint }) => wants(endpoint)) : [];
     this.#replays = new Set([
@@ -191,10 +184,14 @@ export class TestRequests {
     };
   }
 
-  /** The first endpoints with such an effect are tested, and the others count as reads. */
+  /** Many GET endpoints may make the same write, such as creating a session. The first few are tested, and the others count as reads. */
   #habitualIn(writingReads: readonly Replay[]): ReadonlySet<Exchange> {
-    const ofEffects = groupsOf(writingReads, ({ effect }) => effect!);
-    return new Set(ofEffects.flatMap((same) => groupsOf(same, ({ endpoint }) => endpoint).slice(HABIT)).flat());
+    const habitual: Replay[] = [];
+    for (const sameEffect of groupsOf(writingReads, ({ effect }) => effect)) {
+      const byEndpoint = groupsOf(sameEffect, ({ endpoint }) => endpoint);
+      habitual.push(...byEndpoint.slice(HABIT).flat());
+    }
+    return new Set(habitual);
   }
 
   #samples(): Samples {

@@ -1,4 +1,4 @@
-import { haveCommonRow } from '../../../plan/conflicts/columns.ts';
+import { haveCommonRow } from '../../../plan/conflicts/rows.ts';
 import type { Borrowing } from '../../../plan/jobs.ts';
 import type { Write } from '../../../plan/model/exchange.ts';
 import { isRepeat } from '../../../plan/model/invocation.ts';

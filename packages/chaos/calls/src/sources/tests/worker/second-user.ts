@@ -1,5 +1,5 @@
 import { groupsOf } from '@qflow/core';
-import { haveCommonRow } from '../../../plan/conflicts/columns.ts';
+import { haveCommonRow } from '../../../plan/conflicts/rows.ts';
 import { changedCells, isTime } from '../../../plan/effects.ts';
 import type { Invocation } from '../../../plan/model/invocation.ts';
 import { cellsOf } from '../../../plan/model/rows.ts';
