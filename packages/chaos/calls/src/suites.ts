@@ -132,7 +132,8 @@ const quoted = (commands: 'manual' | readonly (readonly string[])[]): string =>
 
 /** The source whose cases rewind the stores. Traffic tests the commands together with its endpoints. */
 function rewoundSourceOf(application: Application) {
-  const [{ tests }, { traffic }] = [application.hosting, application.requests];
+  const { tests } = application.hosting;
+  const { traffic } = application.requests;
   if (tests)
     return {
       key: 'tests',

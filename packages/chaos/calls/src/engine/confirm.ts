@@ -62,7 +62,8 @@ export async function confirmed(context: Given, one: Opened, first: Timed): Prom
 
 /** A new cause counts if two of up to three attempts have it. A failure that neither repeats nor is explained by new masks is a warning. */
 async function repeated(context: Given, one: Opened, first: Timed): Promise<Timed | null> {
-  const [{ masks }, { clock }] = [context.sampler, context.run.cluster];
+  const { masks } = context.sampler;
+  const { clock } = context.run.cluster;
   const { version } = masks;
   if (first.violations.some((violation) => violation.mismatch !== undefined || isFailure(violation)))
     await one.relearn?.();

@@ -174,7 +174,8 @@ class Engine {
   }
 
   async #planLast(kind: Kind, context: Context): Promise<readonly Selected[]> {
-    const [{ coverage }, name] = [this.#source, titleOf(context.subject)];
+    const { coverage } = this.#source;
+    const name = titleOf(context.subject);
     if (coverage?.outcomeOf(name) === 'untested' || !this.#kindsFor(context.subject).includes(kind)) return [];
     try {
       return this.#select(await this.#candidatesOf(kind, context), context.subject);
@@ -228,7 +229,8 @@ class Engine {
   }
 
   async #findLateWrites(tested: readonly Tested[]): Promise<void> {
-    const [{ coverage, budget, deadline }, { log }] = [this.#source, this.#instruments];
+    const { coverage, budget, deadline } = this.#source;
+    const { log } = this.#instruments;
     const others = await findLateWrites(this.#instruments, tested, ({ context: { subject } }, search) =>
       this.#guarded(subject, async () => {
         const isOpen = (coverage?.outcomeOf(titleOf(subject)) ?? 'passed') === 'passed' && !deadline?.isOver;
@@ -251,13 +253,16 @@ class Engine {
     casesFor: (plan: Plan) => Promise<readonly Selected[]>,
     isOptional = false,
   ) {
-    const [{ coverage, deadline }, { run, log }, all] = [this.#source, this.#instruments, [...open]];
+    const { coverage, deadline } = this.#source;
+    const { run, log } = this.#instruments;
+    const all = [...open];
     const leaveOut = (whose: string, why: string, plans: readonly Plan[]) =>
       log.leaveOut(`${noun} of ${whose}, and the kinds of case after them`, why, {
         entries: plans.map(({ context }) => context.subject.name),
       });
     for (const [place, plan] of all.entries()) {
-      const [{ context }, name] = [plan, titleOf(plan.context.subject)];
+      const { context } = plan;
+      const name = titleOf(plan.context.subject);
       if (this.#isOver) return;
       const whyNone = deadline?.isOver ? NO_TIME : run.supervisor?.excusedRestart()?.message;
       if (whyNone !== undefined) {

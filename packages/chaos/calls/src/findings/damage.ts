@@ -130,7 +130,8 @@ const isWholeRow = (pair: LinePair): boolean =>
   pair.includes(undefined) && ['added', 'removed'].includes(factOf(pair).kind);
 
 function kindOf(pair: LinePair, occurrence: Occurrence): string {
-  const [fact, [, found]] = [factOf(pair), pair];
+  const fact = factOf(pair);
+  const [, found] = pair;
   if (!isWholeRow(pair))
     return isRace(occurrence) || pathsThatDiffer(...pair).some((path) => found?.fields.has(path))
       ? 'wrong column'

@@ -86,7 +86,8 @@ function ofNoise(occurrence: Occurrence): Diagnosis {
 
 function ofBrokenRead(occurrence: Occurrence, { title, consequence }: Diagnosis): Partial<Diagnosis> {
   const { violation } = occurrence;
-  const [read, rows] = [brokenReadIn(violation), storedDifferences(violation)];
+  const read = brokenReadIn(violation);
+  const rows = storedDifferences(violation);
   if (!breaksRead(violation) || violation.rule === 'no-recovery') return {};
   // A double payment stays wrong data.
   if (violation.rule !== 'half-done' && !violation.isRaisedByRead)

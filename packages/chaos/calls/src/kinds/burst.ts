@@ -87,7 +87,8 @@ async function checkedBurst(context: Context, entry: Entry, use: PoolUse, awaits
 }
 
 async function runBurst(context: Context, entry: Entry, use: PoolUse, awaitsTimeout: boolean): Promise<Attempt | null> {
-  const [{ waitedOut }, { point }] = [context.learnt, use];
+  const { waitedOut } = context.learnt;
+  const { point } = use;
   const sent = new Burst(context, entry, use);
   // Another size shows another pool, or a semaphore before it.
   const poolOf = (size: number): string => `pool ${point.dependency} ${size}`;
@@ -137,7 +138,8 @@ async function judgeService(
 }
 
 function stepsOf({ replies, pool, states }: Burst, { point, beforeSecond }: PoolUse, isDeadlock: boolean): Step[] {
-  const [reply, { words }] = [replies.find(isError) ?? replies[0]!, states[0]!];
+  const reply = replies.find(isError) ?? replies[0]!;
+  const { words } = states[0]!;
   const { length: failed } = replies.filter(isError);
   return [
     requestStep(0, reply, words),

@@ -37,7 +37,8 @@ export const firstUseFaults: Kind<CaseSpec & { readonly part: number }, { parts:
   },
   plan: ({ parts = [] }) =>
     parts.flatMap(({ spec, use }, part) => {
-      const [{ setUp, trace }, point] = [use, spec.point!];
+      const { setUp, trace } = use;
+      const point = spec.point!;
       const rest = setUp.at(-1)!.isInTransaction ? trace.slice(trace.indexOf(setUp.at(-1)!)) : [];
       if (!isOneOf(point, setUp.concat(rest.find(({ isDurable }) => isDurable) ?? []))) return [];
       // An error of the first call shows a failure that the process remembers.

@@ -129,7 +129,8 @@ export function judgeHeldRead(
   masks.hideFields(/(took|elapsed|latency|[._]ms|[a-z]Ms)$/);
   for (const same of [before, after]) masks.learn(same.map((fact) => [fact]));
   const [found, old, next] = [raced, before[0]!, after[0]!].map((fact) => masks.linesOf([fact])[0]);
-  const [sinceOld, untilNext] = [pathsThatDiffer(old, found), pathsThatDiffer(next, found)];
+  const sinceOld = pathsThatDiffer(old, found);
+  const untilNext = pathsThatDiffer(next, found);
   if (sinceOld.length === 0 || untilNext.length === 0) return [];
   const isWrongNumber = (path: string): boolean =>
     untilNext.includes(path) &&

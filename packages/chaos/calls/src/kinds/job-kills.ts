@@ -20,7 +20,8 @@ export const jobKills: FaultKind = {
       calls.filter((call) => call.isOfJob && hasData(call)),
       ({ caller }) => caller,
     ).flatMap((own) => {
-      const [first, write] = [own[0], own.find(isJob)];
+      const first = own[0];
+      const write = own.find(isJob);
       // A job that a poll finds is in a store, and waits there for the next process.
       if (write === undefined || first.isPoll) return [];
       return [...new Set([first, write])].map((point) => ({

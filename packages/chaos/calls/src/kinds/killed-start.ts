@@ -38,7 +38,8 @@ export const killedStart: Kind<AtCall<Kill>, Starts, Starting> = {
   suites: ['calls'],
   needs: ['kills', 'deployments'],
   async learn(context) {
-    const [stages, samples] = [stagesOf(context), [] as Sample[]];
+    const stages = stagesOf(context);
+    const samples = [] as Sample[];
     async function relearn(): Promise<void> {
       context.run.onCase('a start without a fault', 0, 0);
       samples.push(await cleanStart(context, stages, samples.length > 0));

@@ -96,7 +96,8 @@ const partsIn = ({ body }: Reply): ReadonlyMap<string, string> =>
 
 /** The parts in which a response has the value of the other item. A first read may well differ from later ones in a flag or a zero. */
 function swappedIn(raced: Reply, own: Reply, other: Reply): readonly string[] {
-  const [usual, foreign] = [partsIn(own), partsIn(other)];
+  const usual = partsIn(own);
+  const foreign = partsIn(other);
   return [...partsIn(raced)].flatMap(([path, text]) =>
     text === foreign.get(path) &&
     text !== usual.get(path) &&

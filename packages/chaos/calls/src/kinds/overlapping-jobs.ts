@@ -83,7 +83,9 @@ async function overlap(context: Context, point: Call, withinMs: number) {
   const what = 'a held job to be run again';
   const reply = await request;
   const script = new Script(context, execution.words).request(0, reply).calls(0).response(0, reply);
-  const [heldAt, heldMs, { from }] = [recorder.trace.length, recorder.nowMs, recorder.trapped!];
+  const heldAt = recorder.trace.length;
+  const heldMs = recorder.nowMs;
+  const { from } = recorder.trapped!;
   const work = keyOf(firstWorkOf(profile) ?? point);
   function again(): number | undefined {
     const second = [...recorder.trace.slice(heldAt), ...recorder.pending].find((call) => keyOf(call) === work);

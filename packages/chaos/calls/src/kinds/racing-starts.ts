@@ -113,7 +113,8 @@ class FailsInTurn extends Error {}
 /** @throws FailsInTurn */
 async function inTurn(context: Starting, rivals: Rivals, first: readonly Call[]): Promise<InTurn> {
   const { earlier, held, other, later } = rivals;
-  const [traces, states] = [[first], [] as (readonly Fact[])[]];
+  const traces = [first];
+  const states = [] as (readonly Fact[])[];
   async function relearn(): Promise<void> {
     await context.run.cluster.firstStart!.reset();
     traces.push((await runAll(context, [...earlier, held])).at(-1)!.trace);
@@ -148,7 +149,8 @@ async function race(context: Starting, rivals: InTurn, hold: Spec): Promise<Atte
 /** Null: the call was not made. */
 async function interleaveStarts(context: Starting, { held, other, tookMs }: Rivals, { point, action }: Spec) {
   const { recorder, requester } = context;
-  const [{ afterStartMs }, { stalledStartMs }] = [WAITS.silence, WAITS.hold];
+  const { afterStartMs } = WAITS.silence;
+  const { stalledStartMs } = WAITS.hold;
   const withinMs = requester.withinMs + requester.timeoutMs + 3 * tookMs;
   await recorder.begin(point, action);
   const first = launch(context, held, true);

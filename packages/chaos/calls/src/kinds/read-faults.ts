@@ -27,7 +27,9 @@ export interface ReadModel {
 export const readModelOf = once(async ({ subject, plain, sampler, recorder }): Promise<ReadModel> => {
   const entry = subject.read?.(plain);
   if (entry === undefined) return { read: [] };
-  const [scenario, facts, traces] = [alone(entry), [] as Fact[], [] as Call[][]];
+  const scenario = alone(entry);
+  const facts = [] as Fact[];
+  const traces = [] as Call[][];
   async function extend(): Promise<void> {
     for (let time = 0; time < 2; time++) {
       const { send, words } = await sampler.begin(scenario);

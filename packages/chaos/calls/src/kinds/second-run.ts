@@ -32,7 +32,8 @@ async function runTwice(context: Context): Promise<Attempt> {
     const steps = await sendAndRest(context, execution);
     return { steps, sent: sampler.linesOf((await execution.observeStores()).filter(isSent)) };
   }
-  const [first, second] = [await run(), await run()];
+  const first = await run();
+  const second = await run();
   // Other calls are for the next rows of a batch.
   const repeats = compare(first.sent, second.sent).extra.filter(({ text }) =>
     first.sent.some((one) => one.text === text),

@@ -33,7 +33,9 @@ export const variantRaces: Kind<RaceSpec, { variants: readonly Orders[] }> = {
 
 async function variedPairs(context: Context): Promise<readonly Pair[]> {
   const { application, log, sampler, plain } = context;
-  const [{ name }, { origin }, first] = [context.subject, plain.scenario, entryIn(plain)];
+  const { name } = context.subject;
+  const { origin } = plain.scenario;
+  const first = entryIn(plain);
   if (first.input === undefined) return [];
   const { text, swapped = [], entryWith } = first.input;
   const stored = plain.samples[0]!.facts.filter(

@@ -15,7 +15,8 @@ export function testStart(instruments: Instruments, suite: Suite): Promise<void>
   // These experiments are asked for by name, and state their needs before the run.
   const abilities = { ...abilitiesOfServer(application), deployments: true } as const;
   const planner = new Planner({ abilities, budget: budgets.thorough }, run.selection, log);
-  const [runner, sampler] = [new CaseRunner(instruments), new Sampler(instruments)];
+  const runner = new CaseRunner(instruments);
+  const sampler = new Sampler(instruments);
   const context = { ...instruments, sampler, entry: entriesOf(instruments).find(({ parent }) => !parent) };
   sampler.masks.hideFields(FIELDS_OF_ATTEMPT);
   async function work(): Promise<void> {

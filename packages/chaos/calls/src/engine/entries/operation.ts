@@ -29,7 +29,8 @@ async function exchange({ application, run, requester }: Instruments, use: Use, 
   const { servers, timeoutMs: withinMs, foreignReads } = requester;
   const reply = await sendSingle(application, run, { use, request, withinMs, to: servers[lane % servers.length]! });
   if (request !== 'read' || reply.kind !== 'accepted') return reply;
-  const [{ subject, read }, { item }] = [use.operation, reply.use];
+  const { subject, read } = use.operation;
+  const { item } = reply.use;
   const address = allHolesOf(read).map((hole) => item.fields[hole] ?? item.fields[`${subject}:${hole}`]);
   foreignReads.note(subject, address.join('\n'), JSON.stringify(item), reply.body);
   return reply;

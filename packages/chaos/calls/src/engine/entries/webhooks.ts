@@ -19,7 +19,8 @@ export function detectRedelivery(
   const route = names.at(-1)!;
   if (!route.startsWith('POST ')) return undefined;
   const hasLogin = headers.some((header) => /^(authorization|cookie|x-api-key)$/i.test(header));
-  const [isNamed, isSigned] = [ofPath.test(route), headers.some((header) => ofHeader.test(header))];
+  const isNamed = ofPath.test(route);
+  const isSigned = headers.some((header) => ofHeader.test(header));
   return (hasLogin ? isNamed && isSigned : isNamed || isSigned) ? 'suspected' : undefined;
 }
 
@@ -30,10 +31,8 @@ export function listUnknownWebhooks({ application, run, log }: Instruments, endp
   const written = application.operations.flatMap(({ name, write }) => [name, routeOf(write.method, write.path)]);
   for (const pattern of application.requests.redelivered ?? []) {
     if ([...new Set(endpoints), ...written].some((name) => matchesEndpoint([pattern], name))) continue;
-    const [what, why] = [
-      `"${pattern}" of "redelivered"`,
-      'no request of this run has that name; --try lists the names',
-    ];
+    const what = `"${pattern}" of "redelivered"`;
+    const why = 'no request of this run has that name; --try lists the names';
     log.leaveOut(what, why);
     run.tell?.(`Warning: ${what} is not tested, since ${why}`);
   }

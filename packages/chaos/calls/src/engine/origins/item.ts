@@ -34,7 +34,8 @@ export function itemOrigin(instruments: Instruments, prefix: readonly ItemEntry[
     fresh: () => deploymentOrigin(instruments, itemOrigin(instruments, prefix, { sharedPrefix: 0 })),
     renew: run.cluster.firstStart && (() => deployAnew(instruments)),
     async restore(entries: readonly ItemEntry[]) {
-      const [words, earlier] = [requester.newWords(), new Set(listFiles())];
+      const words = requester.newWords();
+      const earlier = new Set(listFiles());
       const own = await prepare(instruments, prefix, words, undefined, entries[0]);
       const isApart = sharedPrefix !== undefined && entries.length > 1 && entries[1]!.effect !== 'read';
       const other = isApart ? await prepare(instruments, prefix, words, own.slice(0, sharedPrefix)) : own;
@@ -119,7 +120,8 @@ export class Item implements State {
   }
 
   async send(lane: number): Promise<Reply> {
-    const [entry, own] = [this.#entries[lane]!, this.#uses[lane]!];
+    const entry = this.#entries[lane]!;
+    const own = this.#uses[lane]!;
     if (entry.effect === 'read') return sendUse(this.#instruments, entry, this.#readable!, 'read', lane);
     const use = entry.follows ? useOf(entry.operation, own.key, own.value, this.#uses[0]) : own;
     const reply = await sendUse(this.#instruments, entry, use, 'write', lane);
@@ -136,7 +138,9 @@ export class Item implements State {
   }
 
   reads(): readonly Read[] {
-    const [{ own, other }, entries, instruments] = [this.#made, this.#entries, this.#instruments];
+    const { own, other } = this.#made;
+    const entries = this.#entries;
+    const instruments = this.#instruments;
     const all = [
       ...own.map((use) => ({ use, name: use.operation.name })),
       ...other.flatMap((use) => (own.includes(use) ? [] : { use, name: `the other ${use.operation.name}` })),

@@ -64,11 +64,13 @@ export async function changesSince(ref: string, directory: string, own: readonly
   const paths = [...modified, ...added, ...deleted, ...untracked.filter(roleOf)].filter((path) => !isIn(outputs, path));
 
   const known = new Set([...tracked, ...untracked]);
-  const [sources, templates] = [new Map<string, ChangedSource>(), paths.filter((path) => roleOf(path) === 'template')];
+  const sources = new Map<string, ChangedSource>();
+  const templates = paths.filter((path) => roleOf(path) === 'template');
   const changes = { ref, root, sources, templates, isGenerated: (file: string) => !known.has(relative(root, file)) };
   for (const path of paths) {
     const file = join(root, path);
-    const [role, isTest] = [roleOf(path), isTestFile(relative(project!, file))];
+    const role = roleOf(path);
+    const isTest = isTestFile(relative(project!, file));
     const isReadable = role === 'source' && !deleted.includes(path);
     if (role === 'inert' || role === 'template' || (isTest && role !== 'global' && !isReadable)) continue;
     if (!isReadable) return { ...changes, whyAll: `${path} ${deleted.includes(path) ? 'is gone' : 'has changed'}` };
@@ -85,7 +87,8 @@ const roleOf = (path: string) => roles.find(([, pattern]) => pattern.test(path))
 
 /** Undefined for a link or a submodule. A file that cannot be parsed has changed as a whole. */
 async function changeOf(file: string, before: string): Promise<SourceChange | undefined> {
-  const [stats, whole] = [await lstat(file), { functions: [], hasChangedOutsideFunctions: true }];
+  const stats = await lstat(file);
+  const whole = { functions: [], hasChangedOutsideFunctions: true };
   if (!stats.isFile()) return undefined;
   if (Math.max(stats.size, before.length) > MOST_SOURCE_BYTES) return whole;
   return compareSources(file, before, await readFile(file, 'utf8')).catch(() => whole);

@@ -17,13 +17,15 @@ export async function compareSources(path: string, before: string, after: string
   const outlineOf = path.endsWith('.py')
     ? (await import('./python.ts')).outlineOfPython
     : (await import('./javascript.ts')).outlineOfJavaScript;
-  const [old, now] = [outlineOf(before, path), outlineOf(after, path)];
+  const old = outlineOf(before, path);
+  const now = outlineOf(after, path);
   return { functions: comparedFunctions(old, now), hasChangedOutsideFunctions: differ(old.statements, now.statements) };
 }
 
 /** Namesakes are told apart by their order. */
 function byName({ functions }: Outline): ReadonlyMap<string, SourceFunction> {
-  const [keys, counts] = [new Map<SourceFunction | undefined, string>(), new Map<string, number>()];
+  const keys = new Map<SourceFunction | undefined, string>();
+  const counts = new Map<string, number>();
   for (const one of functions) {
     const name = `${keys.get(one.outer) ?? ''}\n${one.name}`;
     counts.set(name, (counts.get(name) ?? 0) + 1);
@@ -33,7 +35,8 @@ function byName({ functions }: Outline): ReadonlyMap<string, SourceFunction> {
 }
 
 function comparedFunctions(old: Outline, now: Outline): readonly ComparedFunction[] {
-  const [earlier, changes] = [byName(old), new Map<SourceFunction, ComparedFunction['change']>()];
+  const earlier = byName(old);
+  const changes = new Map<SourceFunction, ComparedFunction['change']>();
   for (const [key, one] of byName(now)) {
     const { text, decorators = one.decorators } = earlier.get(key) ?? {};
     if (text === one.text && decorators === one.decorators) continue;

@@ -34,7 +34,8 @@ export function outlineOfJavaScript(source: string, path: string): Outline {
     if ('key' in node) return [name, sliceOf(node.key)].filter(Boolean).join('.');
     if (node.type === 'AssignmentExpression') return sliceOf(node.left);
     if (node.type !== 'CallExpression' || name !== '') return name;
-    const [{ callee }, [first]] = [node, node.arguments];
+    const { callee } = node;
+    const [first] = node.arguments;
     const method = callee.type === 'MemberExpression' ? callee.property : callee;
     return `${method.type === 'Identifier' ? method.name : ''}(${first?.type === 'StringLiteral' ? first.value : '…'})`;
   }

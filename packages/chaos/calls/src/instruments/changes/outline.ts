@@ -26,7 +26,8 @@ export interface Statement {
 
 /** A name that its own file never uses is read by other files or by a framework, or is imported for a side effect. */
 export function usedNamesIn(source: string): (name: string) => string | undefined {
-  const [seen, used] = [new Set<string>(), new Set<string>()];
+  const seen = new Set<string>();
+  const used = new Set<string>();
   for (const [word] of source.matchAll(/[\p{ID_Continue}$]+/gu)) (seen.has(word) ? used : seen).add(word);
   return (name) => (used.has(name) ? name : undefined);
 }

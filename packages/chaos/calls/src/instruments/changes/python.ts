@@ -68,7 +68,8 @@ export function outlineOfPython(written: string): Outline {
       const isBinding = own.name === 'AssignStatement' && own.firstChild?.name === 'VariableName';
       return [{ text: prefix + textOf(node, prefix), binds: isBinding ? ifUsed(nameOf(own)) : undefined }];
     }
-    const [binds, body] = [nameOf(own), own.getChild('Body')!];
+    const binds = nameOf(own);
+    const body = own.getChild('Body')!;
     const head = [...node.getChildren('Decorator'), ...partsOf(own).filter(({ name }) => name !== 'Body')];
     const members = partsOf(body).flatMap((part) => statementsOf(part, `${prefix}${binds}.`));
     return [{ text: String(head.map((part) => textOf(part, prefix))) }, ...members].map((one) => ({ ...one, binds }));

@@ -43,7 +43,8 @@ export class GeneratedKeys {
   #hidden(fact: Fact, fields: Fields): Fields {
     const hidden = new Map<string, readonly string[]>();
     for (const [path, values] of fields) {
-      let [start, end] = ['', 0];
+      let start = '';
+      let end = 0;
       for (const { 0: name, index } of path.matchAll(key)) {
         start += path.slice(end, index);
         start += this.#steady.get(objectOf(fact, start))?.has(name) === false ? '*' : name;

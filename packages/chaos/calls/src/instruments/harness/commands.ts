@@ -45,7 +45,9 @@ export class Commands {
 
   /** `timeoutMs` is present where the command has not ended in that time. @throws Error where it cannot start */
   async run(name: string) {
-    const [{ cluster, signal }, killer, longestMs] = [this.#run, new AbortController(), this.#longestMs.get(name)];
+    const { cluster, signal } = this.#run;
+    const killer = new AbortController();
+    const longestMs = this.#longestMs.get(name);
     const withinMs = longestMs === undefined ? FIRST_RUN_MS : Math.ceil(MARGIN_MS + 3 * longestMs);
     const beganNs = cluster.clock.nowNs();
     let timeoutMs: number | undefined;

@@ -17,7 +17,8 @@ export function firstWorkOf({ callsOfJobs }: Profile): Call | undefined {
 
 /** The calls at which the job of an operation can be held, the earliest first. */
 export function gatesOf(profile: Profile): readonly Gate[] {
-  const [delivery, work] = [profile.callsOfJobs.find(({ isBlocking }) => isBlocking), firstWorkOf(profile)];
+  const delivery = profile.callsOfJobs.find(({ isBlocking }) => isBlocking);
+  const work = firstWorkOf(profile);
   if (delivery === undefined && profile.poll !== undefined) return [{ point: profile.poll, action: 'hold-request' }];
   return [
     ...(delivery === undefined ? [] : [{ point: delivery, action: 'hold' } as const]),

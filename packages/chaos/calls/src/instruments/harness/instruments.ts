@@ -42,7 +42,8 @@ export function instrumentsOf(
   log = new CaseLog(run),
 ) {
   const { services, requests } = application;
-  const [waits, learnt] = [new Waits(run), Learnt.in(run)];
+  const waits = new Waits(run);
+  const learnt = Learnt.in(run);
   const recorder = new Recorder(run, services, waits, sandbox && (() => sandbox.isIdle()));
   const processes = new Processes(run, services, waits, sandbox && (() => sandbox.restart()));
   const deferral = new Deferral(run, recorder, processes);

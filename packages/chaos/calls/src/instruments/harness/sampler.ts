@@ -145,7 +145,8 @@ export class Sampler {
   }
 
   async sampleOf(execution: Execution, traces: Sample['traces']): Promise<Sample> {
-    const [facts, { replies }] = [await execution.observe(), execution];
+    const facts = await execution.observe();
+    const { replies } = execution;
     return { facts, traces, replies, responses: execution.responses(), lacksReads: this.#sparesReads };
   }
 
@@ -199,7 +200,8 @@ export class Sampler {
     const usual = counters(samples[0]!.facts);
     if (!scenario.origin.makesItem || this.#instruments.requester.gateBefore(entryIn(plain)) || usual.length === 0)
       return;
-    const [late, between] = [await this.begin(scenario), await this.begin(scenario)];
+    const late = await this.begin(scenario);
+    const between = await this.begin(scenario);
     for (const execution of [between, late]) {
       await execution.fromNow();
       if ((await execution.complete(0, true)).outcome !== 'accepted') return;

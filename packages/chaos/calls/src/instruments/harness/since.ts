@@ -65,7 +65,8 @@ export class Since {
 
   /** @param selected also those of other shards */
   report(selected: readonly string[], isWhole: boolean): void {
-    const [{ run, log }, names] = [this.#instruments, [...new Set(selected)]];
+    const { run, log } = this.#instruments;
+    const names = [...new Set(selected)];
     if (this.selectsAll) return;
     const more = names.length > MOST_NAMED ? ` and ${names.length - MOST_NAMED} more` : '';
     run.tell?.(

@@ -15,7 +15,8 @@ function unlessGone<Result>(read: () => Result): Result | undefined {
 
 /** The files under these folders, the nearest first and up to a bound. No link is followed. */
 export function filesIn(roots: readonly string[]): readonly string[] {
-  const [folders, files] = [[...new Set(roots)], [] as string[]];
+  const folders = [...new Set(roots)];
+  const files = [] as string[];
   for (const folder of folders) {
     if (folders.length + files.length > MOST_ENTRIES) break;
     const entries = unlessGone(() => readdirSync(folder, { withFileTypes: true })) ?? [];

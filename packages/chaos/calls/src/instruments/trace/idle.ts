@@ -21,7 +21,9 @@ export function sortIdleCalls(trace: readonly Call[], open: readonly Call[], set
   );
   const drainedMs = Math.max(...polls.map((same) => msOf(same.find(({ isEmpty }) => isEmpty)!)));
   function isRepeated(same: readonly Call[]): boolean {
-    const [firstMs, lastMs, gapMs] = [msOf(same[0]!), msOf(same.at(-1)!), longestGapMs(same)];
+    const firstMs = msOf(same[0]!);
+    const lastMs = msOf(same.at(-1)!);
+    const gapMs = longestGapMs(same);
     if (mayTakeBacklog(same[0]!)) return true;
     if (lastMs <= Math.max(settledMs, Math.max(drainedMs, firstMs) + TICK_MS)) return false;
     // A call that always finds work has to come a third time, and to go on.

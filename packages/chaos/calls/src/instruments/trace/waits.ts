@@ -90,7 +90,8 @@ export class Waits {
   }
 
   #count(): void {
-    const [wait, nowMs] = [this.#open.at(-1), this.#run.cluster.clock.nowNs() / 1e6];
+    const wait = this.#open.at(-1);
+    const nowMs = this.#run.cluster.clock.nowNs() / 1e6;
     if (wait !== undefined) this.#sumsMs.set(wait, (this.#sumsMs.get(wait) ?? 0) + nowMs - this.#countedMs);
     this.#countedMs = nowMs;
   }

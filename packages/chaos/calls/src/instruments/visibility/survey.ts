@@ -96,7 +96,8 @@ async function watchRequest(context: Sampling, scenario: Scenario) {
   const { application, processes, recorder, stores, run, sampler } = context;
   const traffic = () => trafficOf(run.cluster);
   const execution = await sampler.begin(scenario);
-  const [inData, inProject] = [watchFiles(processes.dataDirectories), watchFiles([application.hosting.directory])];
+  const inData = watchFiles(processes.dataDirectories);
+  const inProject = watchFiles([application.hosting.directory]);
   const before = await traffic();
   await execution.complete(0, true);
   const undecoded = (await traffic()).flatMap(({ from, to, protocol, sentBytes }) => {

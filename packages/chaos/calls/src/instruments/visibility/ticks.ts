@@ -26,7 +26,9 @@ export async function observeTicks(context: Sampling, scenario: Scenario): Promi
     await recorder.untilTick(timer);
     await execution.send(0);
     if (jobs.length > 0) await execution.rest([0], true);
-    const [atOnce, first, second] = [await execution.observeStores(), await afterTick(), await afterTick()];
+    const atOnce = await execution.observeStores();
+    const first = await afterTick();
+    const second = await afterTick();
     const ofEachTick = changedIn(first, second);
     const isAwaited = changedIn(atOnce, first).some((field) => !ofEachTick.includes(field));
     if (isAwaited) await requester.awaitTimer(entry, timer, poll);

@@ -63,6 +63,7 @@ async function callsOfReads({ recorder, sampler }: Sampling, scenario: Scenario)
 /** Whether the lines that count differ from those of so many runs without the entry. */
 export async function showsEffect({ sampler }: Sampling, plain: Reference, times: number, counts = (_: Line) => true) {
   const none = await sampler.reference(plain.scenario, [], times);
-  const [before, after] = [sampler.effectOf(none).filter(counts), sampler.effectOf(plain).filter(counts)];
+  const before = sampler.effectOf(none).filter(counts);
+  const after = sampler.effectOf(plain).filter(counts);
   return after.length > before.length || !areEqual(before, after);
 }

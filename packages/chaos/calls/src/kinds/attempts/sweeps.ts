@@ -77,7 +77,9 @@ export class Sweeps {
 
   /** Gets the violations that have outlasted the time for repairs. */
   async afterWait(violations: readonly Violation[], look: Look, waitedMs: number): Promise<void> {
-    const [{ recorder, application }, trial, wrong] = [this.#context, this.#trial, violations.filter(isDifference)];
+    const { recorder, application } = this.#context;
+    const trial = this.#trial;
+    const wrong = violations.filter(isDifference);
     this.#hasSeenDifference ||= wrong.length > 0;
     if (trial === undefined || trial.subjects !== undefined || wrong.length === 0) return;
     // A sweep leaves young rows alone.

@@ -20,7 +20,8 @@ export function poolUseIn(calls: readonly Call[]): PoolUse | undefined {
   const own = calls.filter(({ isOfJob, isOneWay }) => !isOfJob && !isOneWay);
   const changes = groupsOf(own, ({ from, to }) => `${from} ${to}`).flatMap((same) =>
     same.flatMap((call, place) => {
-      const [{ connection }, later] = [call, same.slice(place + 1)];
+      const { connection } = call;
+      const later = same.slice(place + 1);
       if (later.length === 0 || later[0]!.connection === connection) return [];
       if (!call.isInTransaction && !isToDatabase(call)) return [];
       const before = same.slice(0, place).findLastIndex((one) => one.connection !== connection || endsTransaction(one));

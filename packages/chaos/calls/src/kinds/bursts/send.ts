@@ -35,7 +35,8 @@ export class Burst {
    * @returns whether some still wait
    */
   async hold(timeoutMsOf: (size: number) => number): Promise<boolean> {
-    const [{ recorder, requester }, { point }] = [this.#context, this.#use];
+    const { recorder, requester } = this.#context;
+    const { point } = this.#use;
     const { tookMs, jobs } = await requester.profileOf(this.#entry);
     const least = jobs.length > 0 ? 0 : Math.min(REQUESTS.usual, WAITS.hold.mostMs / tookMs);
     await this.#prepare();
@@ -60,7 +61,8 @@ export class Burst {
   async release(): Promise<boolean> {
     const { recorder, requester } = this.#context;
     const { tookMs, quietMs } = await requester.profileOf(this.#entry);
-    const [early, releasedMs] = [this.replies.length, recorder.nowMs];
+    const early = this.replies.length;
+    const releasedMs = recorder.nowMs;
     // A wait for a lock counts as silence here, unlike in the recorder.
     const silentMs = () => recorder.nowMs - Math.max(releasedMs, (recorder.trace.at(-1)?.endNs ?? 0) / 1e6);
     let wasStuck = false;
@@ -82,7 +84,9 @@ export class Burst {
 
   /** Requests share an item where more would take long, and a rewound origin has only one. */
   async #prepare(): Promise<void> {
-    const [{ recorder }, { origin }, { from, to, shape }] = [this.#context, this.#entry, this.#use.point];
+    const { recorder } = this.#context;
+    const { origin } = this.#entry;
+    const { from, to, shape } = this.#use.point;
     const endMs = recorder.nowMs + WAITS.burst.itemsMs;
     do this.states.push(await origin.restore([this.#entry]));
     while (!origin.isRewound && this.states.length < REQUESTS.most && recorder.nowMs < endMs);

@@ -35,7 +35,8 @@ export const habitsOf = once(async ({ sampler, plain, stores, recorder }): Promi
   await execution.complete(0, true);
   const leases = leasesIn(await stores.changes());
   await (await execution.fromNow()).complete();
-  const [first, second] = [storedIn(sampler.effectOf(plain)), sampler.linesOf(await execution.observeStores())];
+  const first = storedIn(sampler.effectOf(plain));
+  const second = sampler.linesOf(await execution.observeStores());
   const grader = sampler.graderFor({ after: 'fault', outcomes: [] });
   const columnsIn = (lines: readonly Line[], { name }: Line) =>
     lines.flatMap((one) => (one.name === name ? [...one.fields.keys()].sort().join() : []));

@@ -22,7 +22,8 @@ const isUnfinished = ({ rule }: Violation): boolean => rule === 'incomplete' || 
 /** After a disturbed run and the next one, the work of one run is done, and none of it twice. */
 export function judgeRuns(found: readonly Line[], expected: Expected): readonly Violation[] {
   const { whole, twice, grader } = expected;
-  const [ofOne, ofTwo] = [grader.grade(whole, found), grader.grade(twice, found)];
+  const ofOne = grader.grade(whole, found);
+  const ofTwo = grader.grade(twice, found);
   const [nearest] = [ofOne, ofTwo]
     .filter((one) => linesIn(one).length === 0)
     .sort((one, other) => one.minor.length - other.minor.length);

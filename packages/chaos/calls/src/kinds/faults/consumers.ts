@@ -11,7 +11,8 @@ export function watchConsumers({ recorder, requester, processes }: Instruments):
     recorder.reading.open.filter(
       ({ protocol, isBlocking, writes }) => traitsOf(protocol).isBroker && isBlocking && writes.length === 0,
     );
-  const [before, { unacknowledged = 0 }] = [consumers(), recorder.reading];
+  const before = consumers();
+  const { unacknowledged = 0 } = recorder.reading;
   let awayAtMs = 0;
   async function areDone(): Promise<boolean> {
     await processes.revive();

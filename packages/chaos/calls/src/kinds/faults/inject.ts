@@ -64,7 +64,8 @@ export function describeFault(
   calls: readonly Call[] = [],
   command?: string,
 ) {
-  const [caller, { dependency }] = [command ?? point.caller, point];
+  const caller = command ?? point.caller;
+  const { dependency } = point;
   const call = `"${brief(point)}"`;
   const next = calls
     .slice(calls.findIndex((one) => isSame(one, point)) + 1 || calls.length)
@@ -88,7 +89,8 @@ export function stepsOfRequest({ recorder }: Instruments, reply: Reply, words: W
   const laneOf = ({ isOfJob }: Call) => (isOfJob ? 1 : 0);
   const faultAt = trapped === undefined ? 0 : trace.indexOf(trapped) + 1;
   const responseAt = trace.findLastIndex(({ isOfJob }) => !isOfJob) + 1;
-  const [early, late] = [Math.min(faultAt, responseAt), Math.max(faultAt, responseAt)];
+  const early = Math.min(faultAt, responseAt);
+  const late = Math.max(faultAt, responseAt);
   const stepsOf = (calls: readonly Call[]) =>
     callSteps(calls, laneOf, (call) => call === trapped || call.kind === 'write');
   const fault: readonly CaseStep[] =

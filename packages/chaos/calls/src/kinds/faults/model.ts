@@ -27,8 +27,11 @@ export type FaultContext = Context & { readonly model: Model };
 
 export const modelOf = once(async (context): Promise<Model> => {
   const { sampler, plain } = context;
-  const [{ scenario }, calls, { effectOf }] = [plain, callsOf(plain), sampler];
-  const [none, twice] = [await sampler.reference(scenario, [], 2), await sampler.reference(scenario, [0, 0], 2)];
+  const { scenario } = plain;
+  const calls = callsOf(plain);
+  const { effectOf } = sampler;
+  const none = await sampler.reference(scenario, [], 2);
+  const twice = await sampler.reference(scenario, [0, 0], 2);
   const repeat = twice.samples[0]!.replies[0]!;
   return {
     afterPause: await callsAfterPause(context),
@@ -36,7 +39,9 @@ export const modelOf = once(async (context): Promise<Model> => {
     jobStates: await learnJobStates(context),
     repeatCode: repeat.code,
     expected() {
-      const [whole, ofNone, ofTwice] = [effectOf(plain), effectOf(none), effectOf(twice)];
+      const whole = effectOf(plain);
+      const ofNone = effectOf(none);
+      const ofTwice = effectOf(twice);
       const leftovers = repeat.outcome === 'accepted' ? [] : pairsIn(compare(whole, ofTwice));
       const ofRefusal = leftovers.filter((pair) => recordsAttempt(pair, whole, calls));
       const grader = sampler.graderFor({ after: 'fault', outcomes: [whole, ofNone], ofRefusal });

@@ -70,7 +70,8 @@ export function judgeUnacknowledged(
   trace: readonly Call[],
 ): readonly Violation[] {
   const { whole, none, grader } = expected;
-  const [left, differences] = [grader.grade(none, found), grader.grade(whole, found)];
+  const left = grader.grade(none, found);
+  const differences = grader.grade(whole, found);
   if (allPairsIn(differences).length === 0) return [];
   // Excused rows count, or the chosen reads would decide whether it has stopped halfway.
   const isHalfway = allPairsIn(differences).some((pair) => isStored(pair) && pair[0] !== undefined);
@@ -90,7 +91,8 @@ function judgePart(
   const { calls, grader } = expected;
   const repeats = judgeRepeats(mismatch, grader).filter(isGrave);
   const outage = judgeService(mismatch, expected);
-  const [stays, missing] = [storedIn(left.extra), storedIn(mismatch.missing)];
+  const stays = storedIn(left.extra);
+  const missing = storedIn(mismatch.missing);
   // A half-done change explains a read that fails.
   const violations = [...(stays.length > 0 && missing.length > 0 ? [] : outage), ...repeats];
   if (violations.length > 0) return violations;

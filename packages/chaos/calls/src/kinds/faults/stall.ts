@@ -63,7 +63,8 @@ export async function holdBeside(
   const before = [...recorder.trace];
   const holdMs = Math.max(leastMs, WAITS.hold.stalledMs + 2 * (tookMs + quietMs));
   const { second, wasAnswered, lacking } = await runBeside(context, other, holdMs);
-  const [meanwhile, releasedNs] = [recorder.trace.slice(before.length), recorder.nowMs * 1e6];
+  const meanwhile = recorder.trace.slice(before.length);
+  const releasedNs = recorder.nowMs * 1e6;
   await recorder.tap.release('deliver');
   const [reply] = await Promise.all([request, second]);
   recorder.touch();

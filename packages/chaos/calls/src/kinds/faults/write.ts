@@ -218,7 +218,8 @@ async function retry(
     if (reply.meaning === 'timeout') return [{ rule: 'hang', subject: 'a retry', sender: 'retry' }];
     const { facts, found } = await look(context, execution);
     const { grader } = expected;
-    const [mismatch, ofTwice] = [grader.grade(expected.whole, found), grader.grade(expected.twice, found)];
+    const mismatch = grader.grade(expected.whole, found);
+    const ofTwice = grader.grade(expected.twice, found);
     const [done] = [mismatch, ofTwice]
       .filter((one) => linesIn(one).length === 0)
       .sort((one, other) => one.minor.length - other.minor.length);

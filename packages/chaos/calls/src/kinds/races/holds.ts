@@ -74,7 +74,8 @@ function briefRankOf({ point, action }: Hold, rank: number | null, all: readonly
   const changes = ({ kind, isEmpty }: Call): boolean => kind === 'write' && !isEmpty;
   const calls = all.filter(hasData);
   const place = calls.indexOf(point);
-  const [earlier, later] = [calls.slice(0, place + 1), calls.slice(place + 1)];
+  const earlier = calls.slice(0, place + 1);
+  const later = calls.slice(place + 1);
   const { kind, isDurable, isOfJob, isInTransaction } = point;
   const holdsLocks =
     isInTransaction && earlier.slice(earlier.findLastIndex((call) => call.isDurable) + 1).some(changes);
@@ -116,7 +117,8 @@ export const writtenBy = (calls: readonly Call[]): ReadonlySet<string> =>
 export function holdsIn(pair: PairOutline): readonly Ranked[] {
   const { held: lanes, calls, callsAsSecond, follows, isVaried, isAtLimit, isOfReader, beforeJob } = pair;
   const plain = lanes.flatMap((held) => {
-    const [own, written] = [calls[held]!, writtenBy(calls[1 - held]!)];
+    const own = calls[held]!;
+    const written = writtenBy(calls[1 - held]!);
     // A count in memory may follow that read, and stop the other entry at every later hold.
     const check =
       isAtLimit &&

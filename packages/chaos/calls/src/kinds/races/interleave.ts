@@ -42,7 +42,8 @@ export async function interleave(
   hold: Hold,
 ): Promise<Interleaving | null> {
   const { recorder, sampler } = context;
-  const [{ entries, calls }, { held, point, action }] = [orders, hold];
+  const { entries, calls } = orders;
+  const { held, point, action } = hold;
   const other = held === 0 ? 1 : 0;
   const { request: first, isTrapped } = await sendIntoTrap(context, point, action, () =>
     execution.sendWithoutRetries(held),
@@ -85,7 +86,8 @@ export async function interleave(
     call === recorder.trapped || call.touches.some((table) => written.has(table));
   const stepsOf = (from: number, to?: number) => callSteps(trace.slice(from, to), (call) => lanes.get(call)!, matters);
   const { words } = execution;
-  const [heldResponse, otherResponse] = [responseStep(held, ofHeld, words), responseStep(other, ofOther, words)];
+  const heldResponse = responseStep(held, ofHeld, words);
+  const otherResponse = responseStep(other, ofOther, words);
   const steps: readonly CaseStep[] = [
     requestStep(held, ofHeld, words),
     ...stepsOf(0, heldAt),
@@ -121,7 +123,8 @@ async function untilEndedOrWaiting(
   await recorder.until(
     'hold',
     async () => {
-      const [made, reply] = [recorder.trace.slice(heldAt), replies[other]];
+      const made = recorder.trace.slice(heldAt);
+      const reply = replies[other];
       if (reply !== undefined) {
         const isDone = jobs.length > 0 && reply.entry.effect !== 'read' && requester.areJobsDone([reply], made);
         return !point.isOfJob || isDone || recorder.quietMs >= quietMs || (await stores.hasLockWait());

@@ -59,10 +59,8 @@ async function sampleOf(
   const profileOf = (index: number) => requester.profileOf(pair.entries[index]!);
   const execution = await sampler.begin(pair);
   const profile = await profileOf(first);
-  const [work, nextWork] = [
-    firstWorkOf(profile),
-    pair.entries[second]!.effect === 'read' ? undefined : firstWorkOf(await profileOf(second)),
-  ];
+  const work = firstWorkOf(profile);
+  const nextWork = pair.entries[second]!.effect === 'read' ? undefined : firstWorkOf(await profileOf(second));
   const isPastTrap = gate !== 'workers' && gate.point === work;
   const reply = await deferral.send(gate, profile, () => execution.send(first));
   await recorder.rest(0);

@@ -29,7 +29,9 @@ export function isSoundMix(
   return pairsIn({ missing: storedIn(missing), extra: storedIn(extra) })
     .flatMap(partsOf)
     .every((textIn) => {
-      const [held, released, ended] = [atHold, atRelease, atEnd].map(textIn);
+      const held = textIn(atHold);
+      const released = textIn(atRelease);
+      const ended = textIn(atEnd);
       const [usual, ...others] = new Set(serial.map(textIn));
       return others.length === 0 ? held === usual && released === ended : held === released || released === ended;
     });
@@ -43,9 +45,11 @@ export function overwrittenIn(
 ): Mismatch {
   const isOverwritten = (pair: LinePair): boolean =>
     partsOf(pair).some((textIn) => {
-      const [held, released, ended, serial, jobAlone] = [atHold, atRelease, ends.race, ends.serial, ends.jobAlone].map(
-        textIn,
-      );
+      const held = textIn(atHold);
+      const released = textIn(atRelease);
+      const ended = textIn(ends.race);
+      const serial = textIn(ends.serial);
+      const jobAlone = textIn(ends.jobAlone);
       return held !== released && released === serial && ended !== serial && ended === jobAlone;
     });
   return mismatchOf(

@@ -27,7 +27,9 @@ export function withSwapped(text: string, one: string, other: string): string | 
 
 /** Reverses each outermost list. */
 export function withReversedLists(text: string): string {
-  let [done, depth, elements] = ['', 0, ['']];
+  let done = '';
+  let depth = 0;
+  let elements = [''];
   for (const part of text.split(new RegExp(`(${string.source}|[[\\]{},])`))) {
     if (depth === 0) {
       done += part;

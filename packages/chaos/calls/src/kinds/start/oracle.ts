@@ -36,7 +36,8 @@ export async function judgeStart(
 ): Promise<readonly Violation[]> {
   const { sampler } = context;
   for (const stage of later) error ??= (await runStage(context, stage)).error;
-  const [clean, found] = [sampler.linesOf(usual), sampler.linesOf(await stateOf(context))];
+  const clean = sampler.linesOf(usual);
+  const found = sampler.linesOf(await stateOf(context));
   const mismatch = sampler.graderFor({ after: 'fault', outcomes: [clean, found] }).grade(clean, found);
   const exchange = error === undefined ? await failedExchange(context) : undefined;
   return error === undefined && exchange === undefined && linesIn(mismatch).length === 0

@@ -28,7 +28,8 @@ export interface StageEnd {
 
 export function stagesOf(context: Instruments): readonly Stage[] {
   const { cluster } = context.run;
-  const [firstStart, control] = [cluster.firstStart!, cluster.processes!];
+  const firstStart = cluster.firstStart!;
+  const control = cluster.processes!;
   function commandAt(index: number): Stage {
     const name = index === 0 ? 'before' : `before.${index + 1}`;
     let running = new AbortController();
@@ -69,7 +70,8 @@ function secondOf({ run: { cluster }, recorder }: Instruments, first: Stage): St
     async start(isUntimed) {
       [running, exit] = [new AbortController(), undefined];
       let isListening = false;
-      const [calls, endMs] = [recorder.trace.length, recorder.nowMs + (cluster.restartsWithinMs ?? 0)];
+      const calls = recorder.trace.length;
+      const endMs = recorder.nowMs + (cluster.restartsWithinMs ?? 0);
       ended = cluster.firstStart!.runSecond!(first.name, running.signal, () => (isListening = true)).then(
         () => (exit = `${name} exited by itself`),
         (thrown: Error) => (exit = thrown.message),

@@ -119,7 +119,8 @@ const harmOfSave = ({ rewrittenColumns }: Access, other: Access): number =>
 export function conflictOf(one: Access, other: Access): Conflict | undefined {
   const ofBoth = (count: (first: Access, second: Access) => number): number =>
     Math.max(count(one, other), count(other, one));
-  const [harm, harmByOther] = [harmOfSave(one, other), harmOfSave(other, one)];
+  const harm = harmOfSave(one, other);
+  const harmByOther = harmOfSave(other, one);
   // Where each may undo the other, a finding has two causes.
   if (harm + harmByOther > 0)
     return { reason: 'stale save', weight: harm > 0 && harmByOther > 0 ? 0 : harm + harmByOther, undoes: harm > 0 };

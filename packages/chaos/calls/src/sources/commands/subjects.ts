@@ -48,7 +48,8 @@ export class CommandSubjects {
   }
 
   async *all(deadline: Deadline): AsyncIterable<Subject> {
-    const [{ run }, coverage] = [this.#instruments, this.#coverage];
+    const { run } = this.#instruments;
+    const coverage = this.#coverage;
     for (const [place, command] of this.#chosen.entries()) {
       if (deadline.isOver) {
         this.#plan(command, 'no-time');
@@ -66,7 +67,8 @@ export class CommandSubjects {
   }
 
   async #subjectOf(command: string): Promise<Subject> {
-    const [{ log }, coverage] = [this.#instruments, this.#coverage];
+    const { log } = this.#instruments;
+    const coverage = this.#coverage;
     const { best, partners, isWhole } = await findWork(this.#instruments, command, this.#moments);
     const { name } = best.entry;
     this.#plan(command, 'cut-short', effectOf(best));
@@ -88,7 +90,8 @@ export class CommandSubjects {
   }
 
   #plan(command: string, cause: Parameters<Coverage['plan']>[2], effect = ''): void {
-    const [name, id] = [titleOfCommand(command), pathIdOf(command)];
+    const name = titleOfCommand(command);
+    const id = pathIdOf(command);
     this.#coverage.plan(
       name,
       { endpoint: { name, requests: 1 }, path: { id, effect, request: id, requests: 1 } },

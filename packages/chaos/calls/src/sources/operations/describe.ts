@@ -22,7 +22,9 @@ const MOST_CALLS = 200;
 export async function describeOperations(instruments: Instruments): Promise<Preview> {
   const context = { ...instruments, sampler: new Sampler(instruments) };
   const entries = entriesOf(instruments);
-  const [lines, effects, forecasts] = [[] as string[], [] as Fact[], [] as Forecast[]];
+  const lines = [] as string[];
+  const effects = [] as Fact[];
+  const forecasts = [] as Forecast[];
   // The other suites may still run, so an obstacle is a line and no error.
   const note = (thrown: Error): undefined => {
     context.run.signal.throwIfAborted();
@@ -67,7 +69,8 @@ async function estimate(context: Sampling, subject: Subject, plain: Reference): 
   const { application, requester, sampler } = context;
   const callsAlone = async (scenario: Scenario, lane: number) =>
     callsOf(await sampler.reference(scenario, [lane], 1), lane);
-  const [calls, entry] = [callsOf(plain), subject.read?.(plain)];
+  const calls = callsOf(plain);
+  const entry = subject.read?.(plain);
   const read = (entry ? await callsAlone(alone(entry), 0) : []).filter((call) => hasData(call) && !call.isOfJob);
   const pairs: PairOutline[] = [];
   for await (const pair of subject.pairs(plain, sampler)) {

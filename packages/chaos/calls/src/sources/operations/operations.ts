@@ -71,7 +71,8 @@ export function subjectOf(instruments: Instruments, all: readonly Written[], ent
 
 /** The read of an operation, and its write. */
 function twoItemsOf(instruments: Instruments, entry: Written): readonly TwoItems[] {
-  const [{ requester }, { name, prefix, operation }] = [instruments, entry];
+  const { requester } = instruments;
+  const { name, prefix, operation } = entry;
   const { subject } = operation;
   if (operation.read === undefined || operation.effect !== 'stored' || requester.gateBefore(entry)) return [];
   const send = (use: Use, request: 'read' | 'write') => requester.send(() => sendUse(instruments, entry, use, request));

@@ -24,7 +24,8 @@ async function whyApart({ requester, stores, run }: Instruments, plain: Referenc
 }
 
 export async function* pairsOf(context: Sampling, plain: Reference, tested: Tested): AsyncIterable<Pair> {
-  const [{ application, requester, sampler }, { prefix, first, entry, all }] = [context, tested];
+  const { application, requester, sampler } = context;
+  const { prefix, first, entry, all } = tested;
   const { operation } = entry;
   function pair(name: string, second: Written, before = prefix, options?: { sharedPrefix: number }): Pair {
     // The operations before the two requests may exclude each other.

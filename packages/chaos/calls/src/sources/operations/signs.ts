@@ -15,7 +15,8 @@ import { readOf, type Written } from './entries.ts';
  */
 export function watchTrial(context: Instruments, entry: Written): () => Promise<Signs> {
   const { recorder, requester, learnt, run } = context;
-  const [seen, beganNs] = [[] as TracedCall[], run.cluster.clock.nowNs()];
+  const seen = [] as TracedCall[];
+  const beganNs = run.cluster.clock.nowNs();
   const note = (call: TracedCall) => (call.kind === 'read' || call.kind === 'write') && seen.push(call);
   recorder.listeners.add(note);
   return async () => {

@@ -27,11 +27,8 @@ export function sendableOf({ test, key, route, invocation }: Sendable): Sendable
 /** The entry of another test for the rows of this one, in each way that may work. The likeliest comes first. */
 export function borrowed(donor: Replay, own: Replay, rows: Rows): readonly Sendable[] {
   const written = own.footprint!.written.filter(({ isNew }) => !isNew).map(({ table }) => table);
-  const [near, cautious] = [
-    followingRows(donor, own, rows, () => false),
-    // The donor may name a second member, who is not to become the first.
-    followingRows(donor, own, rows, (table) => !written.includes(table)),
-  ];
+  const near = followingRows(donor, own, rows, () => false);
+  const cautious = followingRows(donor, own, rows, (table) => !written.includes(table));
   const first = inTestOf(own, near);
   const users = own.hasDjango && donor.invocation.kind === 'request' ? MOST_USERS : 0;
   const all = [

@@ -52,7 +52,8 @@ export async function runTests(
   if (cluster.commands === undefined)
     throw new Error('this run has no directory for results, so it starts no commands');
   const { directory, env = {}, tests } = hosting;
-  const [shell, fill] = [process.env as Record<string, string>, (text: string) => tests!.filled(text, cluster)];
+  const shell = process.env as Record<string, string>;
+  const fill = (text: string) => tests!.filled(text, cluster);
   const own: Record<string, string> = { ...shell, ...(await prepareStoreVariables(stores, directory)) };
   for (const [name, text] of Object.entries(env)) own[name] = fill(text);
   const others = services[0]!.calls!.filter((name) => !stores.addresses.some((store) => store.name === name));

@@ -87,10 +87,8 @@ function withOtherRows(request: Sendable, { footprint }: Replay, rows: Rows): re
   const isOfUser = ({ row }: Found): boolean =>
     written.some(({ parents }) => parents.some((one) => isSameRow(one, row))) &&
     !written.some((one) => isSameRow(one, row));
-  const [ofHeaders, ofFields] = [
-    namings.filter(({ value }) => value.part === 'header'),
-    Object.keys(loginOf(request.invocation)).length === 0 ? namings.filter(isOfUser) : [],
-  ];
+  const ofHeaders = namings.filter(({ value }) => value.part === 'header');
+  const ofFields = Object.keys(loginOf(request.invocation)).length === 0 ? namings.filter(isOfUser) : [];
   return [...ofHeaders, ...ofFields].slice(0, MOST_USERS).map(({ row, column, value: { place } }) =>
     rows
       .latestIn(row.table, MOST_USERS)

@@ -37,7 +37,9 @@ export class TrafficRecorder {
 
   /** Gives `onRequest` one request at a time. @throws Error where none arrives */
   async record(onRequest: OnRequest, isBusy: () => Promise<boolean>): Promise<void> {
-    const [run, application, proxy] = [this.#run, this.#application, this.#proxy];
+    const run = this.#run;
+    const application = this.#application;
+    const proxy = this.#proxy;
     const { run: commands, port = application.hosting.trafficPortOf?.(run.cluster) } = this.#traffic;
     await loadRoutes(run, application);
     await proxy.listen(port);
@@ -93,7 +95,8 @@ export class TrafficRecorder {
   #watch(): NodeJS.Timeout {
     const startMs = performance.now();
     return setInterval(() => {
-      const [nowMs, { lastMs }] = [performance.now(), this.#tally];
+      const nowMs = performance.now();
+      const { lastMs } = this.#tally;
       this.#run.heartbeat?.();
       if (this.#traffic.run === 'manual') return;
       if (nowMs - Math.max(startMs, lastMs) > this.#traffic.idleTimeout) this.#stop('idle');

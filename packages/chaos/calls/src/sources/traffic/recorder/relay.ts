@@ -103,7 +103,8 @@ export class Relay {
   #headersOf({ headers }: IncomingMessage, upstream: Upstream): IncomingHttpHeaders {
     const { location = '' } = headers;
     const [, host, path] = /^https?:\/\/([^/?#]+)(.*)$/.exec(location) ?? [];
-    const [own, server] = [this.request.headers.host, new URL(upstream.url)];
+    const own = this.request.headers.host;
+    const server = new URL(upstream.url);
     const isOwn = host !== undefined && [own, server.host, `localhost:${server.port}`].includes(host);
     const passed = endToEnd(isOwn ? { ...headers, location: `http://${own}${path}` } : headers);
     return server.protocol === 'https:' ? withPlainCookies(passed) : passed;
