@@ -169,7 +169,7 @@ export type { SearchUsage } from './faults/search-usage.ts';
 export { whyNotFillable } from './faults/victim-placeholders.ts';
 export { VictimDisks } from './faults/volume-fault.ts';
 export { wipe } from './faults/wipe.ts';
-export { groupBy, groupsOf, type NonEmpty } from './groups.ts';
+export { groupBy, groupsOf, isNonEmpty, type NonEmpty } from './groups.ts';
 export { type InjectionWindow, injectedNs, injectionWindows, isWithin } from './history/injection-windows.ts';
 export { recordHistory } from './history/record.ts';
 export { harmWindows, partitionsOf, type Window } from './history/windows.ts';

@@ -15,6 +15,10 @@ export type Step = CaseStep & {
   readonly reply?: Pick<Reply, 'code' | 'hasFailedAfterwards'>;
 };
 
+export type CallStep = Step & { readonly call: Call };
+
+export const hasCall = (step: Step): step is CallStep => step.call !== undefined;
+
 /** A longer run of calls shows only those that matter. */
 const SHORT_RUN = 6;
 const MOST_SHOWN = 12;
@@ -48,16 +52,16 @@ export const callSteps = (
 
 /** The steps as a result stores them: a run of calls that tell nothing becomes a count. */
 export function condensed(steps: readonly Step[], decisive: readonly Step[]): readonly CaseStep[] {
-  const all = steps.filter(({ isTelling }) => isTelling);
-  const telling = all.filter(({ call }) => all.length <= MOST_SHOWN || call!.isDurable || call!.outcome !== 'ok');
-  const shown = new Set([...decisive, ...telling.slice(0, MOST_SHOWN / 2), ...telling.slice(-MOST_SHOWN / 2)]);
+  const all = steps.filter(hasCall).filter(({ isTelling }) => isTelling);
+  const telling = all.filter(({ call }) => all.length <= MOST_SHOWN || call.isDurable || call.outcome !== 'ok');
+  const shown = new Set<Step>([...decisive, ...telling.slice(0, MOST_SHOWN / 2), ...telling.slice(-MOST_SHOWN / 2)]);
   const isHidden = (step: Step | undefined): boolean => step?.call !== undefined && !shown.has(step);
   let hidden = 0;
   return steps.flatMap((whole, place): CaseStep[] => {
     const { call, isTelling, reply, ...step } = whole;
     const next = steps[place + 1];
     const count = isHidden(whole) ? hidden + 1 : 0;
-    hidden = isHidden(next) && next!.lane === step.lane ? count : 0;
+    hidden = isHidden(next) && next?.lane === step.lane ? count : 0;
     if (hidden > 0) return [];
     if (count > 1) return [{ lane: step.lane, kind: 'note', text: `${count} other calls` }];
     const statement = call !== undefined && brief(call) !== call.shape && { statement: call.shape };

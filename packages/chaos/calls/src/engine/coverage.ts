@@ -65,6 +65,12 @@ export class Coverage {
     this.#log = log;
   }
 
+  #rowOf(title: string): Row {
+    const row = this.#rows.get(title);
+    if (row === undefined) throw new TypeError(`the plan has no path "${title}"`);
+    return row;
+  }
+
   /** Undefined for an actor that is no write, such as a read or a timer. */
   outcomeOf(title: string): EndpointResult['outcome'] | undefined {
     return this.#rows.get(title)?.verdict.outcome;
@@ -80,7 +86,7 @@ export class Coverage {
 
   /** A later pair or kill may still fail it, so no line says that it has passed. */
   lineOf(title: string): string {
-    const { verdict, cases } = this.#rows.get(title)!;
+    const { verdict, cases } = this.#rowOf(title);
     if (verdict.outcome === 'passed') return `ran ${cases} ${cases === 1 ? 'case' : 'cases'}: ${title}`;
     return `${verdict.outcome}: ${title}${verdict.why === undefined ? '' : ` (${verdict.why})`}`;
   }
@@ -106,7 +112,7 @@ export class Coverage {
 
   /** @param suites those that have run for this path; undefined stands for all of the run */
   limit(title: string, suites: readonly string[] | undefined): void {
-    const row = this.#rows.get(title)!;
+    const row = this.#rowOf(title);
     row.suites = suites;
     this.#record(row.planned);
   }
@@ -118,7 +124,7 @@ export class Coverage {
 
   /** Takes back the verdict of a path whose cases have not all run, unless it has failed. */
   skip(title: string, cause: 'no-time'): void {
-    const row = this.#rows.get(title)!;
+    const row = this.#rowOf(title);
     if (row.verdict.outcome === 'passed' || row.verdict.outcome === 'skipped')
       row.verdict = { outcome: 'skipped', cause };
     this.#record(row.planned);
@@ -131,7 +137,7 @@ export class Coverage {
     actors: readonly string[],
     { partner, partnerPath, tests = [] }: Partial<Pairing> & { readonly tests?: readonly string[] } = {},
   ): void {
-    const row = this.#rows.get(title)!;
+    const row = this.#rowOf(title);
     if (result.outcome === 'not-reached') this.end(title, { cause: 'not-reached', call: result.call });
     else row.cases += 1;
     if (!wasInjected(result)) return;
@@ -148,7 +154,7 @@ export class Coverage {
 
   end(title: string, given: 'passed' | UntestedReason): void {
     const end = given === 'passed' && this.#failed.has(title) ? 'failed' : given;
-    const row = this.#rows.get(title)!;
+    const row = this.#rowOf(title);
     const { outcome } = row.verdict;
     // A few pairs give a partner no verdict: its other findings would count as fixed. A pair that could not run must still show.
     const mayEnd = row.isSelected || typeof end !== 'string';

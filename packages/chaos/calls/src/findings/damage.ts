@@ -1,6 +1,6 @@
 import { type Damage, joinedDamage } from '@qflow/core';
 import { brokenReadIn, shownByReads } from '../cases/violation.ts';
-import { factOf, isStored, type LinePair, linesIn, pairsIn, pathsThatDiffer } from '../instruments/effects/compare.ts';
+import { factOf, isStored, type LinePair, linesIn, pairsIn, pathsIn } from '../instruments/effects/compare.ts';
 import { hasTime } from '../instruments/effects/generated.ts';
 import { allPairsIn } from '../instruments/effects/grader.ts';
 import { columnName } from '../instruments/effects/names.ts';
@@ -97,7 +97,7 @@ function storedPieces(occurrence: Occurrence): readonly Piece[] {
     if (follows && fact.kind === 'shared') return [];
     const decides = !follows && pair.some((line) => line && own.has(line));
     const isTime = (path: string): boolean => pair.some((line) => hasTime(line?.fact.fields.get(path)?.join() ?? ''));
-    return (isWholeRow(pair) ? [''] : pathsThatDiffer(...pair)).map((path) => ({
+    return (isWholeRow(pair) ? [''] : pathsIn(pair)).map((path) => ({
       fact,
       kind,
       decides,
@@ -133,7 +133,7 @@ function kindOf(pair: LinePair, occurrence: Occurrence): string {
   const fact = factOf(pair);
   const [, found] = pair;
   if (!isWholeRow(pair))
-    return isRace(occurrence) || pathsThatDiffer(...pair).some((path) => found?.fields.has(path))
+    return isRace(occurrence) || pathsIn(pair).some((path) => found?.fields.has(path))
       ? 'wrong column'
       : 'missing change';
   if (isSent(fact)) return found === undefined ? 'missing call' : 'extra call';

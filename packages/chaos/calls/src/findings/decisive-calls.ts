@@ -1,26 +1,25 @@
 import type { Step } from '../cases/steps.ts';
+import { type CallStep, hasCall } from '../cases/steps.ts';
 import { type Call, isAmong, keyOf } from '../instruments/trace/call.ts';
 import { deadlockIn, faultedLane, isRace, type Occurrence } from './occurrence.ts';
 import { conditionOf } from './traits.ts';
 import { harmfulFailureIn, writesAny, wrongRowsIn } from './wrong-rows.ts';
 
-const LETTERS = 'AB';
-
 /** One of the few calls that explain a finding. */
 export interface Decisive {
-  readonly step: Step;
+  readonly step: CallStep;
   /** Its part in the finding, as a sentence. */
   readonly remark: string;
   readonly isCheck: boolean;
 }
 
-type Candidate = readonly [step: Step | undefined, remark: (step: Step) => string, isCheck?: true];
+type Candidate = readonly [step: CallStep | undefined, remark: (step: Step) => string, isCheck?: true];
 
 /** The first is the place to change: the check that has lost a race, or the write outside the transaction. */
 export function decisiveCalls(occurrence: Occurrence): readonly Decisive[] {
   const { violation, steps } = occurrence;
   if (violation.rule === 'unsorted-locks') {
-    const step = steps.find(({ call }) => call !== undefined && keyOf(call) === keyOf(violation.lock))!;
+    const step = steps.filter(hasCall).find(({ call }) => keyOf(call) === keyOf(violation.lock))!;
     return [{ step, remark: 'Each pass locks a further row here.', isCheck: false }];
   }
   const candidates = isRace(occurrence) ? ofRace(occurrence) : ofFault(occurrence);
@@ -37,9 +36,9 @@ function aroundFault(occurrence: Occurrence) {
     0,
     steps.findIndex(({ kind }) => kind === 'fault'),
   );
-  const before = steps.slice(0, faultAt);
-  const faulted = before.findLast(({ call, lane }) => call !== undefined && lane === faultedLane(occurrence));
-  return { before, faulted, fault: steps[faultAt], after: steps.slice(faultAt) };
+  const before = steps.slice(0, faultAt).filter(hasCall);
+  const faulted = before.findLast(({ lane }) => lane === faultedLane(occurrence));
+  return { before, faulted, fault: steps[faultAt], after: steps.slice(faultAt).filter(hasCall) };
 }
 
 /** The tables that a call writes, without change logs and stamps. */
@@ -50,33 +49,37 @@ function dataWrittenBy({ writes }: Call, { subject }: Occurrence): readonly stri
 }
 
 /** The write among these steps that has most to do with the damage. @param tables those of the check */
-function writeAmong(steps: readonly Step[], occurrence: Occurrence, tables: readonly string[] = []): Step | undefined {
+function writeAmong(
+  steps: readonly CallStep[],
+  occurrence: Occurrence,
+  tables: readonly string[] = [],
+): CallStep | undefined {
   const damage = wrongRowsIn(occurrence);
-  const writes = steps.filter(({ call }) => call?.kind === 'write' && !call.isEmpty);
+  const writes = steps.filter(({ call }) => call.kind === 'write' && !call.isEmpty);
   return (
-    writes.find(({ call }) => writesAny(call!, damage)) ??
+    writes.find(({ call }) => writesAny(call, damage)) ??
     // The row of a call to another service is named by its shape.
-    writes.find(({ call }) => damage.some(({ table }) => table === call!.shape)) ??
-    writes.findLast(({ call }) => call!.writes.some((table) => isAmong(table, tables))) ??
-    writes.find(({ call }) => dataWrittenBy(call!, occurrence).length > 0) ??
+    writes.find(({ call }) => damage.some(({ table }) => table === call.shape)) ??
+    writes.findLast(({ call }) => call.writes.some((table) => isAmong(table, tables))) ??
+    writes.find(({ call }) => dataWrittenBy(call, occurrence).length > 0) ??
     writes[0]
   );
 }
 
 function ofRace(occurrence: Occurrence): readonly Candidate[] {
-  const { steps } = occurrence;
+  const steps = occurrence.steps.filter(hasCall);
   const { faulted, after } = aroundFault(occurrence);
   const damage = wrongRowsIn(occurrence);
   const failed = harmfulFailureIn(occurrence);
-  const lastWrite = steps.findLast(({ call }) => call?.isDurable && writesAny(call, damage));
+  const lastWrite = steps.findLast(({ call }) => call.isDurable && writesAny(call, damage));
   const suspect = (failed ?? lastWrite)?.lane ?? faultedLane(occurrence);
   // After the release both requests run, so the trace may have their last writes in either order.
   const check = checkIn(occurrence, suspect) ?? (failed ? undefined : checkIn(occurrence, 1 - suspect));
   const loser = check?.lane ?? suspect;
   const tables = (check ?? faulted)?.call?.touches;
   const isOfLoser = ({ lane }: Step): boolean => lane === loser;
-  const own = (step: Step): string => LETTERS[step.lane]!;
-  const other = (step: Step): string => LETTERS[1 - step.lane]!;
+  const own = (step: Step): string => (step.lane === 0 ? 'A' : 'B');
+  const other = (step: Step): string => (step.lane === 0 ? 'B' : 'A');
   const writes = (step: Step): string => `${own(step)} writes here.`;
   return [
     ...deadlockIn(occurrence).map(
@@ -88,7 +91,7 @@ function ofRace(occurrence: Occurrence): readonly Candidate[] {
     [check ? undefined : faulted, (step) => `${own(step)} pauses after this call, while ${other(step)} runs.`],
     [
       after.find(
-        (step) => isOfLoser(step) && step.call?.kind === 'write' && step.call.isEmpty && writesAny(step.call, damage),
+        (step) => isOfLoser(step) && step.call.kind === 'write' && step.call.isEmpty && writesAny(step.call, damage),
       ),
       (step) => `The write of ${own(step)} finds no row here.`,
     ],
@@ -104,32 +107,33 @@ function ofRace(occurrence: Occurrence): readonly Candidate[] {
 }
 
 /** The read on which the loser of a race has acted, although the other request was about to change its result. */
-function checkIn(occurrence: Occurrence, loser: number): Step | undefined {
-  const { steps, violation } = occurrence;
-  const commits = steps.filter(({ lane, call }) => lane !== loser && call?.isDurable);
-  const isOvertaken = (step: Step, table: string): boolean =>
-    commits.some((commit) => steps.indexOf(commit) > steps.indexOf(step) && isAmong(table, commit.call!.writes));
-  const own = steps.filter(({ lane, call }) => lane === loser && call?.kind === 'read');
+function checkIn(occurrence: Occurrence, loser: number): CallStep | undefined {
+  const { violation } = occurrence;
+  const steps = occurrence.steps.filter(hasCall);
+  const commits = steps.filter(({ lane, call }) => lane !== loser && call.isDurable);
+  const isOvertaken = (step: CallStep, table: string): boolean =>
+    commits.some((commit) => steps.indexOf(commit) > steps.indexOf(step) && isAmong(table, commit.call.writes));
+  const own = steps.filter(({ lane, call }) => lane === loser && call.kind === 'read');
   // A request that has locked a row goes by that read, which is never stale.
-  const locked = own.flatMap(({ call }) => (/ for (no key )?update\b/.test(call!.shape) ? call!.touches : []));
-  const reads = own.filter(({ call }) => !isAmong(call!.touches[0] ?? '', locked));
+  const locked = own.flatMap(({ call }) => (/ for (no key )?update\b/.test(call.shape) ? call.touches : []));
+  const reads = own.filter(({ call }) => !isAmong(call.touches[0] ?? '', locked));
   const likeliestFirst = [
     harmfulFailureIn(occurrence)?.call?.writes ?? [],
     violation.rule === 'both-accepted' ? conditionOf(occurrence, loser).slice(0, 1) : [],
     wrongRowsIn(occurrence).map(({ table }) => table),
-    commits.flatMap(({ call }) => dataWrittenBy(call!, occurrence)),
+    commits.flatMap(({ call }) => dataWrittenBy(call, occurrence)),
   ];
   // A save overwrites a row with the values that it has fetched, and a test for existence fetches none.
   const overwritten =
     violation.rule === 'both-accepted' ? [] : wrongRowsIn(occurrence).filter(({ kind }) => kind === 'changed');
-  const isSourceOfSave = ({ call }: Step): boolean =>
-    overwritten.some(({ table }) => isAmong(table, call!.touches)) && !call!.shape.startsWith('select ? ');
+  const isSourceOfSave = ({ call }: CallStep): boolean =>
+    overwritten.some(({ table }) => isAmong(table, call.touches)) && !call.shape.startsWith('select ? ');
   for (const tables of likeliestFirst) {
     const stale = reads.filter((step) =>
-      tables.some((one) => isAmong(one, step.call!.touches) && isOvertaken(step, one)),
+      tables.some((one) => isAmong(one, step.call.touches) && isOvertaken(step, one)),
     );
     // A join touches many tables, and is mostly about its first.
-    const direct = stale.filter(({ call }) => isAmong(call!.touches[0]!, tables));
+    const direct = stale.filter(({ call }) => isAmong(call.touches[0] ?? '', tables));
     const found = direct.findLast(isSourceOfSave) ?? direct.at(-1) ?? stale.at(-1);
     if (found !== undefined) return found;
   }
@@ -141,13 +145,13 @@ function ofFault(occurrence: Occurrence): readonly Candidate[] {
   const { before, faulted, fault, after } = aroundFault(occurrence);
   // Some applications begin each request with CREATE TABLE IF NOT EXISTS.
   const commits = before.filter(
-    ({ call }) => call?.isDurable && (requests === undefined || !/^create /.test(call.shape)),
+    ({ call }) => call.isDurable && (requests === undefined || !/^create /.test(call.shape)),
   );
   const earlier = commits.filter((step) => step !== faulted);
   const left = 'left' in violation ? violation.left.map(({ fact }) => ({ table: fact.subject })) : [];
   const commit =
-    commits.findLast(({ call }) => writesAny(call!, left) && dataWrittenBy(call!, occurrence).length > 0) ??
-    earlier.findLast(({ call }) => dataWrittenBy(call!, occurrence).length > 0);
+    commits.findLast(({ call }) => writesAny(call, left) && dataWrittenBy(call, occurrence).length > 0) ??
+    earlier.findLast(({ call }) => dataWrittenBy(call, occurrence).length > 0);
   const stays = commit && writeOf(commit, occurrence);
   const code = steps.find(({ reply }) => reply)?.reply?.code;
   const end = occurrence.requests?.[0]?.lacksResponse
@@ -156,7 +160,7 @@ function ofFault(occurrence: Occurrence): readonly Candidate[] {
   const response = code === undefined ? '' : `, and ${end}`;
   const ofFaulted: Candidate = [faulted, () => `Here ${fault?.text}${response}.`];
   const ofStays: Candidate = [stays, () => 'This write is committed, and stays.'];
-  const isOutside = (step: Step | undefined): boolean => step?.call?.kind === 'write' && !step.call.isInTransaction;
+  const isOutside = (step: CallStep | undefined): boolean => step?.call.kind === 'write' && !step.call.isInTransaction;
   const staysFirst = left.length > 0 && (isOutside(stays) || !isOutside(faulted) || commit === faulted);
   return [
     ...(staysFirst && stays !== faulted ? [ofStays, ofFaulted] : [ofFaulted, ofStays]),
@@ -165,9 +169,10 @@ function ofFault(occurrence: Occurrence): readonly Candidate[] {
 }
 
 /** One line often commits for every request, whereas the last write of its transaction has a line of its own. */
-function writeOf(durable: Step, occurrence: Occurrence): Step {
-  const { steps } = occurrence;
-  const tables = dataWrittenBy(durable.call!, occurrence);
-  const isOwn = ({ call }: Step): boolean => call?.kind === 'write' && call.writes.some((one) => tables.includes(one));
+function writeOf(durable: CallStep, occurrence: Occurrence): CallStep {
+  const steps = occurrence.steps.filter(hasCall);
+  const tables = dataWrittenBy(durable.call, occurrence);
+  const isOwn = ({ call }: CallStep): boolean =>
+    call.kind === 'write' && call.writes.some((one) => tables.includes(one));
   return steps.slice(0, steps.indexOf(durable) + 1).findLast(isOwn) ?? durable;
 }

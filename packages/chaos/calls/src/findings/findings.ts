@@ -1,4 +1,5 @@
 import { type CaseFinding, caseEvents, consequences, joinedDamage, joinedPairings, lackingDamage } from '@qflow/core';
+import { uniq } from 'es-toolkit';
 import type { Attempt } from '../cases/case.ts';
 import { condensed } from '../cases/steps.ts';
 import { causeOf, type Violation } from '../cases/violation.ts';
@@ -28,8 +29,6 @@ type Context = Pick<Instruments, 'run' | 'application' | 'log' | 'waits'>;
 const ONLY_IN_TESTS = 'only tests run it inside the request, as with a job that production gives to a queue';
 
 const STATUSES = ['new', 'warning', 'accepted'];
-
-const distinct = (texts: readonly string[]): string[] => [...new Set(texts)];
 
 export const occurrenceOf = (
   one: Omit<Occurrence, 'violation' | 'steps'>,
@@ -112,7 +111,7 @@ export class Findings {
     this.#record(isShown ? occurrence : first.occurrence, {
       ...(isShown ? joined(own, first?.finding) : joined(first.finding, own)),
       ...(endpoint !== undefined && {
-        endpoints: distinct([...(first?.finding.endpoints ?? []), endpoint, ...writers.sort()]),
+        endpoints: uniq([...(first?.finding.endpoints ?? []), endpoint, ...writers.sort()]),
       }),
     });
     return status === 'new';
@@ -164,7 +163,7 @@ export class Findings {
     const entries: readonly Entry[] = occurrence.subject?.scenario.entries ?? [];
     const { requests = [] } = occurrence;
     const hasResponses = entries.some(({ kind }) => kind !== 'call') || requests.some((one) => !one.lacksResponse);
-    const tests = distinct([...entries.filter(isRecordedWrite), ...requests].flatMap(({ test }) => test || []));
+    const tests = uniq([...entries.filter(isRecordedWrite), ...requests].flatMap(({ test }) => test || []));
     return {
       type: 'finding',
       id: idOf(occurrence),
@@ -219,7 +218,7 @@ function joined(shown: RecordedFinding, other = shown): RecordedFinding {
   const seenIn = joinedPairings(both.flatMap((one) => one.seenIn ?? []));
   return {
     ...shown,
-    cases: distinct(both.flatMap(({ cases }) => cases)),
+    cases: uniq(both.flatMap(({ cases }) => cases)),
     damage: joinedDamage(both.flatMap(({ damage = [] }) => damage)),
     ...(seenIn.length > 0 && { seenIn }),
   };

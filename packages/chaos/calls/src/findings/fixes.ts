@@ -72,7 +72,7 @@ export function fixOfLastingKey({ violation, requests = [] }: Occurrence): Fix |
 export function fixOfRace(occurrence: Occurrence): Fix {
   const { point, violation } = occurrence;
   const damage = wrongRowsIn(occurrence);
-  const calls = decisiveCalls(occurrence).map(({ step }) => step.call!);
+  const calls = decisiveCalls(occurrence).map(({ step }) => step.call);
   const { protocol } = calls.find(({ kind }) => kind === 'write') ?? calls[0] ?? point ?? {};
   const traits = protocol && traitsOf(protocol);
   if (protocol && isTurn({ protocol }))

@@ -4,10 +4,11 @@ import {
   isRead,
   isStored,
   type LinePair,
+  lineOf,
   linesIn,
   type Mismatch,
   pairsIn,
-  pathsThatDiffer,
+  pathsIn,
 } from '../instruments/effects/compare.ts';
 import { isIdColumn, STATUS, STEP } from '../instruments/effects/facts.ts';
 import { hasTime } from '../instruments/effects/generated.ts';
@@ -38,8 +39,8 @@ export const quoted = (name: string): string => (/^\w[\w./ -]*$/.test(name) ? na
 /** The narrowest names that cover a difference, as a list in YAML. */
 export function listOf(mismatch: Mismatch): string {
   const names = pairsIn(mismatch).flatMap((pair) => {
-    const { fact } = (pair[0] ?? pair[1])!;
-    const columns = pathsThatDiffer(...pair)
+    const { fact } = lineOf(pair);
+    const columns = pathsIn(pair)
       .filter((path) => path !== STATUS)
       .map((path) => spellingOf(fact, path).replaceAll('[]', ''));
     if (fact.store === undefined) return columns;
@@ -95,10 +96,10 @@ const holdsTime = ([, found]: LinePair, path: string): boolean => hasTime(found?
 
 /** An old row keeps a time which the whole request does not leave. */
 const keepsTime = (pair: LinePair): boolean =>
-  isStored(pair) && pair[1]?.fact.kind !== 'added' && pathsThatDiffer(...pair).some((path) => holdsTime(pair, path));
+  isStored(pair) && pair[1]?.fact.kind !== 'added' && pathsIn(pair).some((path) => holdsTime(pair, path));
 
 function hasWrongNumber(pair: LinePair): boolean {
   const isNumber = (path: string): boolean =>
     pair.some((line) => line?.fact.fields.has(path + STEP)) && !isNamedNote(path) && !isIdColumn(path);
-  return pathsThatDiffer(...pair).some((path) => isNamedAmount(path) || (isNumber(path) && !holdsTime(pair, path)));
+  return pathsIn(pair).some((path) => isNamedAmount(path) || (isNumber(path) && !holdsTime(pair, path)));
 }

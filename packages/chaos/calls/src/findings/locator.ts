@@ -58,7 +58,7 @@ export class Locator {
   async placesOf(occurrence: Occurrence): Promise<readonly CodePlace[]> {
     const places: CodePlace[] = [];
     for (const { step, remark, isCheck } of decisiveCalls(occurrence)) {
-      const { shape, comment } = step.call!;
+      const { shape, comment } = step.call;
       const tagged = frameOfComment(comment);
       const logged = tagged?.line === undefined ? await this.#framesOf(occurrence, step) : [];
       const ofTags = tagged === undefined ? [] : await (await this.#files()).own([tagged]);
@@ -77,7 +77,7 @@ export class Locator {
     if (!occurrence.requests?.[0]?.test) return undefined;
     const calls = decisiveCalls(occurrence).map(({ step }) => step);
     const step = calls.find(({ call }) =>
-      isRace(occurrence) ? call!.kind === 'write' : occurrence.point && isSame(call!, occurrence.point),
+      isRace(occurrence) ? call.kind === 'write' : occurrence.point && isSame(call, occurrence.point),
     );
     const found = step && this.#callOf(occurrence, step);
     if (found === undefined || !(await (await this.#files()).hasSwitchForTests())) return undefined;

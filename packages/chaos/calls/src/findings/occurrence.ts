@@ -1,6 +1,7 @@
 import type { Pairing } from '@qflow/core';
 import type { Case } from '../cases/case.ts';
 import type { Step } from '../cases/steps.ts';
+import { type CallStep, hasCall } from '../cases/steps.ts';
 import type { Subject } from '../cases/subject.ts';
 import type { RuleName, Violation } from '../cases/violation.ts';
 import { pathOf } from '../instruments/harness/entry.ts';
@@ -48,23 +49,22 @@ export const faultedCallOf = (occurrence: Occurrence): Call | undefined =>
   isRace(occurrence) ? undefined : occurrence.point;
 
 /** The first call that a store has refused since the hold of a race. */
-export const failedCallIn = ({ steps }: Occurrence): Step | undefined =>
+export const failedCallIn = ({ steps }: Occurrence): CallStep | undefined =>
   steps
     .slice(steps.findIndex(({ kind }) => kind === 'fault') + 1)
-    .find(({ call }) => call?.outcome === 'error' && hasData(call));
+    .filter(hasCall)
+    .find(({ call }) => call.outcome === 'error' && hasData(call));
 
 /** The statement that the database has given up, and the one of the other request that waited meanwhile. */
-export function deadlockIn({ steps }: Occurrence): readonly Step[] {
-  const victim = steps.find(({ call }) => call?.error === 'deadlock');
+export function deadlockIn(occurrence: Occurrence): readonly CallStep[] {
+  const steps = occurrence.steps.filter(hasCall);
+  const victim = steps.find(({ call }) => call.error === 'deadlock');
   if (victim === undefined) return [];
-  const { connection, to, startNs, endNs } = victim.call!;
-  const lengthOf = ({ call }: Step): number => (call!.endNs ?? Infinity) - call!.startNs;
+  const { connection, to, startNs, endNs } = victim.call;
+  const lengthOf = ({ call }: CallStep): number => (call.endNs ?? Infinity) - call.startNs;
   const overlapping = steps.filter(
     ({ call }) =>
-      call?.to === to &&
-      call.connection !== connection &&
-      call.startNs <= endNs! &&
-      (call.endNs ?? Infinity) >= startNs,
+      call.to === to && call.connection !== connection && call.startNs <= endNs! && (call.endNs ?? Infinity) >= startNs,
   );
   return [victim, ...overlapping.sort((one, other) => lengthOf(other) - lengthOf(one)).slice(0, 1)];
 }

@@ -1,6 +1,6 @@
 import { looksRandom, secrecyOf } from '@qflow/host/secrets';
 import type { JobState } from '../cases/violation.ts';
-import { isStored, pairsIn, pathsThatDiffer } from '../instruments/effects/compare.ts';
+import { isStored, pairsIn, pathsIn } from '../instruments/effects/compare.ts';
 import { isAmong } from '../instruments/trace/call.ts';
 import { faultedCallOf, isRace, type Occurrence, operationsOf } from './occurrence.ts';
 import { isDoubled, isLostUpdate, lastWriter, traitOf, wrongRowsIn } from './wrong-rows.ts';
@@ -30,7 +30,7 @@ export function statesIn({ violation, requests }: Occurrence): readonly JobState
   if (violation.rule !== 'lost-job' && violation.rule !== 'incomplete') return [];
   const promised = (requests?.[0]?.stateFields ?? []).flatMap((field): JobState[] => {
     const [, found] =
-      pairsIn(violation.mismatch).find((pair) => !isStored(pair) && pathsThatDiffer(...pair).includes(field)) ?? [];
+      pairsIn(violation.mismatch).find((pair) => !isStored(pair) && pathsIn(pair).includes(field)) ?? [];
     const state = found?.fields.get(field);
     return state === undefined ? [] : [[field, state]];
   });

@@ -1,8 +1,7 @@
-import type { Step } from '../cases/steps.ts';
-import { pairsIn, pathsThatDiffer } from '../instruments/effects/compare.ts';
+import type { CallStep } from '../cases/steps.ts';
+import { factOf, type LinePair, pairsIn, pathsThatDiffer } from '../instruments/effects/compare.ts';
 import { STEP } from '../instruments/effects/facts.ts';
 import { labelsIn } from '../instruments/effects/fields.ts';
-import type { Line } from '../instruments/effects/masks.ts';
 import { type Call, isAmong } from '../instruments/trace/call.ts';
 import { failedCallIn, faultedLane, type Occurrence, requestIn } from './occurrence.ts';
 
@@ -16,10 +15,11 @@ export interface WrongRows {
 }
 
 export function wrongRowsIn({ violation: { mismatch } }: Occurrence): readonly WrongRows[] {
-  const all = (mismatch === undefined ? [] : pairsIn(mismatch)).flatMap(([expected, found]): WrongRows[] => {
-    const { kind, subject: table, store } = (expected ?? found)!.fact;
+  const all = (mismatch === undefined ? [] : pairsIn(mismatch)).flatMap((pair): WrongRows[] => {
+    const { kind, subject: table, store } = factOf(pair);
+    const [expected, found] = pair;
     if (store === undefined) return [];
-    if (kind === 'changed') return [{ kind, table, columns: columnsOf(expected, found) }];
+    if (kind === 'changed') return [{ kind, table, columns: columnsOf(pair) }];
     if (kind === 'shared' || (expected && found)) return [{ kind: 'wrong', table, columns: [] }];
     return [{ kind: (kind === 'added') === (found !== undefined) ? 'extra' : 'missing', table, columns: [] }];
   });
@@ -30,9 +30,10 @@ export function wrongRowsIn({ violation: { mismatch } }: Occurrence): readonly W
   return [...distinct.keys()].sort().map((trait) => distinct.get(trait)!);
 }
 
-function columnsOf(expected: Line | undefined, found: Line | undefined): readonly string[] {
+function columnsOf(pair: LinePair): readonly string[] {
+  const [expected, found] = pair;
   // From one checkpoint, every value but an id or a time is the same in each run.
-  const isRewound = Boolean((expected ?? found)!.fact.row);
+  const isRewound = Boolean(factOf(pair).row);
   const tells = (text = ''): boolean =>
     (isRewound && /^[^<#*]+$/.test(text)) ||
     labelsIn(text).length > 0 ||
@@ -56,7 +57,7 @@ export const isLostUpdate = (damage: readonly WrongRows[]): boolean =>
   damage.length > 0 && damage.every(({ kind }) => kind === 'changed');
 
 /** The refused call of a race, unless its request has gone on from that error to a lost update. */
-export function harmfulFailureIn(occurrence: Occurrence): Step | undefined {
+export function harmfulFailureIn(occurrence: Occurrence): CallStep | undefined {
   const { steps } = occurrence;
   const failed = failedCallIn(occurrence);
   const damage = wrongRowsIn(occurrence);

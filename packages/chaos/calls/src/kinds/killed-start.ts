@@ -3,6 +3,7 @@ import { type Attempt, priorityOf } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import { callSteps } from '../cases/steps.ts';
 import type { Fact } from '../instruments/effects/facts.ts';
+import { firstStartOf } from '../instruments/harness/settings.ts';
 import { brief, type Call, commonTo } from '../instruments/trace/call.ts';
 import { WAITS } from '../instruments/trace/waits.ts';
 import { MOST_STARTS, WHOLE_START } from './attempts/budget.ts';
@@ -81,7 +82,7 @@ function chosenOf(kills: readonly Kill[]): readonly Kill[] {
 
 /** @param restarts each process starts twice, so that the masks learn the rows that every start adds */
 async function cleanStart(context: Starting, stages: readonly Stage[], restarts: boolean): Promise<Sample> {
-  await context.run.cluster.firstStart!.reset();
+  await firstStartOf(context.run.cluster).reset();
   const ends = await runAll(context, stages);
   for (const stage of stages.filter(({ isCommand }) => restarts && !isCommand)) {
     await stage.kill();
@@ -93,7 +94,7 @@ async function cleanStart(context: Starting, stages: readonly Stage[], restarts:
 async function killAt(context: Starting, starts: Starts, { place, point, next }: Kill): Promise<Attempt | null> {
   const { stages, samples } = starts;
   const stage = stages[place]!;
-  await context.run.cluster.firstStart!.reset();
+  await firstStartOf(context.run.cluster).reset();
   await runAll(context, stages.slice(0, place));
   const killed = await runStage(context, stage, { point });
   if (!killed.isTrapped) return null;

@@ -55,7 +55,7 @@ const isOwnRace = ({ pair, action, point }: RaceSpec): boolean =>
  * the duplicate meets the old rows. Any other call waits for its response. Undefined where that would show nothing.
  */
 function onlyRaceOf(pair: PairOutline, specs: readonly RaceSpec[]): RaceSpec | undefined {
-  const calls = pair.calls[0]!;
+  const calls = pair.calls[0];
   const point = calls.find((one) => one.canHoldCommit && !one.isPoll && (one.isDurable || one.mayWrite));
   if (point === undefined) return calls.some(hidesRaces) ? undefined : specs.find(({ isEquivalent }) => !isEquivalent);
   return (

@@ -2,6 +2,7 @@ import { type Attempt, priorityOf } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import { callSteps, type Step } from '../cases/steps.ts';
 import type { Fact } from '../instruments/effects/facts.ts';
+import { firstStartOf } from '../instruments/harness/settings.ts';
 import { brief, type Call, commonTo, hasData } from '../instruments/trace/call.ts';
 import { WAITS } from '../instruments/trace/waits.ts';
 import { budgets, quotaOfStarts } from './attempts/budget.ts';
@@ -72,7 +73,7 @@ async function learn(context: Starting): Promise<{ all: readonly InTurn[]; start
   const stages = stagesOf(context);
   run.onCase('a start without a race', 0, 0);
   const beganMs = recorder.nowMs;
-  await run.cluster.firstStart!.reset();
+  await firstStartOf(run.cluster).reset();
   const ends = await runAll(context, stages);
   const startMs = recorder.nowMs - beganMs;
   const traces = ends.map(({ trace }) => trace.filter(({ isPoll }) => !isPoll));
@@ -116,7 +117,7 @@ async function inTurn(context: Starting, rivals: Rivals, first: readonly Call[])
   const traces = [first];
   const states = [] as (readonly Fact[])[];
   async function relearn(): Promise<void> {
-    await context.run.cluster.firstStart!.reset();
+    await firstStartOf(context.run.cluster).reset();
     traces.push((await runAll(context, [...earlier, held])).at(-1)!.trace);
     const { error } = await runStage(context, other);
     if (error !== undefined) throw new FailsInTurn(`${other.name} cannot start even after ${held.name}: ${error}`);
@@ -131,7 +132,7 @@ async function inTurn(context: Starting, rivals: Rivals, first: readonly Call[])
 
 async function race(context: Starting, rivals: InTurn, hold: Spec): Promise<Attempt | null> {
   const { earlier, held, other, later } = rivals;
-  await context.run.cluster.firstStart!.reset();
+  await firstStartOf(context.run.cluster).reset();
   await runAll(context, earlier);
   const overlap = await interleaveStarts(context, rivals, hold);
   if (overlap === null) return null;

@@ -111,7 +111,7 @@ async function swap(context: Context, { usual, later }: Delivery): Promise<Attem
   const execution = await sampler.begin(usual.scenario);
   const steps = [...(await sendInTurn(context, execution, [1, 0]))];
   // A receiver may refuse an early event, since its sender tries again.
-  if (execution.replies[1]!.outcome !== 'accepted') steps.push(...(await sendInTurn(context, execution, [1])));
+  if (execution.replyTo(1).outcome !== 'accepted') steps.push(...(await sendInTurn(context, execution, [1])));
   const whole = sampler.effectOf(usual);
   // A receiver that drops the stale event rightly sends fewer mails, and keeps a shorter history.
   const isState = ({ name, fact }: Line): boolean =>

@@ -2,7 +2,7 @@ import type { Attempt, CaseSpec } from '../cases/case.ts';
 import { compared, type Violation } from '../cases/violation.ts';
 import { compare } from '../instruments/effects/compare.ts';
 import { isSent } from '../instruments/effects/roles.ts';
-import { entryIn } from '../instruments/harness/sampler.ts';
+import { entryIn, firstSampleOf } from '../instruments/harness/sampler.ts';
 import type { Context } from './attempts/context.ts';
 import { requestOf } from './attempts/request.ts';
 import { LANES_OF_COMMAND } from './faults/command.ts';
@@ -16,7 +16,7 @@ export const secondRun: Kind<CaseSpec, { sends: boolean }> = {
   description: 'Runs a command twice without a fault. A repeated mail or charge is a note.',
   suites: ['calls'],
   needs: [],
-  learn: async ({ plain }) => ({ sends: plain.samples[0]!.facts.some(isSent) }),
+  learn: async ({ plain }) => ({ sends: firstSampleOf(plain).facts.some(isSent) }),
   plan: ({ sends }) => (sends ? [{ call: 'the command, run twice', fault: 'none', rank: -1 }] : []),
   caseOf: (_, context) => ({
     requests: [requestOf(context)],

@@ -73,7 +73,7 @@ async function faultTimer(context: FaultContext, timer: Timer, point: Call, faul
 
 const nameOf = ({ calls }: Timer): string =>
   [...new Set(calls.flatMap(({ isDurable, writes }) => (isDurable ? writes : [])))].sort().join(', ') ||
-  (calls.flatMap(({ touches }) => touches).sort()[0] ?? calls[0]!.caller);
+  (calls.flatMap(({ touches }) => touches).sort()[0] ?? calls[0].caller);
 
 /** A key that expires, or a time in the future, that the timer has left in its own data. */
 async function hasLease({ stores, recorder }: Context, { calls }: Timer): Promise<boolean> {

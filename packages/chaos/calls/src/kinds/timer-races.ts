@@ -1,3 +1,4 @@
+import { isNonEmpty } from '@qflow/core';
 import { type Attempt, priorityOf } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import type { Execution } from '../instruments/harness/execution.ts';
@@ -17,7 +18,7 @@ import { judgeState } from './races/oracle.ts';
 import { Script } from './races/script.ts';
 
 /** Races an entry with each timer that meets its tables: either is held while the other runs. */
-export const timerRaces: Kind<AtCall<{ timer: Timer; met: readonly Call[] }>, { timers: readonly Timer[] }> = {
+export const timerRaces: Kind<AtCall<{ timer: Timer; met: Timer['calls'] }>, { timers: readonly Timer[] }> = {
   name: 'timer-races',
   noun: 'races with timers',
   description: 'Holds a tick while the request runs, and the request during a tick.',
@@ -30,6 +31,7 @@ export const timerRaces: Kind<AtCall<{ timer: Timer; met: readonly Call[] }>, { 
     const early = calls.filter((_, place) => calls.slice(place + 1).some(({ isDurable }) => isDurable));
     return timers.flatMap((timer) => {
       const met = timer.calls.filter((call) => meets(call, calls));
+      if (!isNonEmpty(met)) return [];
       return [...early.filter((point) => meets(point, met)), ...met].map((point) => ({
         call: nameOfCall(point),
         fault: point.isOfTimer ? `a tick with ${name}` : 'with a timer',
@@ -52,7 +54,7 @@ export const timerRaces: Kind<AtCall<{ timer: Timer; met: readonly Call[] }>, { 
 
 async function holdRequest(context: Context, { calls, periodMs }: Timer, point: Call): Promise<Attempt | null> {
   const { recorder, sampler, plain } = context;
-  const what = `the timer of "${brief(calls[0]!)}"`;
+  const what = `the timer of "${brief(calls[0])}"`;
   const lastTickMs = (): number => Math.min(...calls.map((call) => recorder.background.lastMsOf(call)));
   const execution = await sampler.begin(plain.scenario);
   await recorder.until('tick', () => recorder.nowMs + WAITS.tick.leadMs > lastTickMs() + periodMs, periodMs, what);

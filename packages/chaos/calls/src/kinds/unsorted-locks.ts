@@ -1,7 +1,7 @@
 import type { CaseSpec } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import { callSteps, requestStep, responseStep } from '../cases/steps.ts';
-import { callsOf } from '../instruments/harness/sampler.ts';
+import { callsOf, firstSampleOf } from '../instruments/harness/sampler.ts';
 import type { ForeignKey } from '../instruments/state/stores.ts';
 import { type Call, countOf, isAmong, isSameTable, keyOf } from '../instruments/trace/call.ts';
 import { firstLocksIn, tableLockedBy, transactionsIn } from '../instruments/trace/locks.ts';
@@ -23,7 +23,7 @@ export const unsortedLocks: Kind<CaseSpec & { readonly loop: Loop }, { loops: re
   suites: ['races'],
   needs: [],
   async learn({ plain, stores }) {
-    const changed = plain.samples[0]!.facts.filter(({ kind }) => kind === 'changed');
+    const changed = firstSampleOf(plain).facts.filter(({ kind }) => kind === 'changed');
     const hasSeveralRows = ({ lock }: Loop): boolean =>
       changed.filter(({ subject }) => isSameTable(subject, tableLockedBy(lock)!)).length > 1;
     return { loops: unsortedLoopsIn(callsOf(plain), stores.foreignKeys).filter(hasSeveralRows) };

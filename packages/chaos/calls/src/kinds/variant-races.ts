@@ -3,7 +3,7 @@ import type { Pair } from '../cases/subject.ts';
 import { type Fact, nameOfFact, STEP } from '../instruments/effects/facts.ts';
 import { alone } from '../instruments/harness/entry.ts';
 import { isJob } from '../instruments/harness/profile.ts';
-import { callsOf, entryIn } from '../instruments/harness/sampler.ts';
+import { callsOf, entryIn, firstSampleOf } from '../instruments/harness/sampler.ts';
 import { isStartedByRun } from '../instruments/state/dependencies.ts';
 import type { Change } from '../instruments/state/stores.ts';
 import { hasData } from '../instruments/trace/call.ts';
@@ -38,7 +38,7 @@ async function variedPairs(context: Context): Promise<readonly Pair[]> {
   const first = entryIn(plain);
   if (first.input === undefined) return [];
   const { text, swapped = [], entryWith } = first.input;
-  const stored = plain.samples[0]!.facts.filter(
+  const stored = firstSampleOf(plain).facts.filter(
     ({ store, isOfQueueLibrary, expires }) => store && !isOfQueueLibrary && !expires,
   );
   const pairs: Pair[] = [];

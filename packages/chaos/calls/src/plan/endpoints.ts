@@ -1,4 +1,4 @@
-import { groupsOf } from '@qflow/core';
+import { groupsOf, type NonEmpty } from '@qflow/core';
 import { withStars } from '../instruments/http/routes.ts';
 import { isSameTable } from '../instruments/trace/call.ts';
 import type { Exchange, Write } from './model/exchange.ts';
@@ -148,10 +148,10 @@ export class Traffic {
     );
   }
 
-  #endpointFrom(exchanges: readonly Exchange[]): Endpoint {
+  #endpointFrom(exchanges: NonEmpty<Exchange>): Endpoint {
     const writes = exchanges.some(({ gap }) => gap) ? [] : exchanges.filter(this.isWrite);
     const hasClean = writes.some(({ response }) => !response.reportsError);
     const kept = writes.filter((one) => !hasClean || !one.response.reportsError || this.#isNeeded(one));
-    return { name: exchanges[0]!.endpoint, exchanges, writes: kept };
+    return { name: exchanges[0].endpoint, exchanges, writes: kept };
   }
 }

@@ -51,15 +51,15 @@ export function forecastOfJob(
 ): Forecast {
   // A refused request has stopped before its writes.
   const callsIn = (one: Exchange) => (isSuccess(one) ? one : (paths.nearestTo(one)?.sample ?? one)).calls;
-  const pairOf = (both: readonly Exchange[], held: PairOutline['held']): PairOutline => ({
-    names: [both[0]!.endpoint, both[1]!.endpoint],
-    first: both[0]!.endpoint,
-    calls: both.map(callsIn),
+  const pairOf = (both: readonly [Exchange, Exchange], held: PairOutline['held']): PairOutline => ({
+    names: [both[0].endpoint, both[1].endpoint],
+    first: both[0].endpoint,
+    calls: [callsIn(both[0]), callsIn(both[1])],
     held,
   });
   const pairs = [
     ...(hasOwnCases ? [pairOf([sample, sample], [0])] : []),
-    ...pairings.map(({ alternatives: [one] }) => pairOf([one!.first, one!.second], [0, 1])),
+    ...pairings.map(({ alternatives: [one] }) => pairOf([one.first, one.second], [0, 1])),
     ...borrowings.slice(0, MOST_CROSS_TEST_PAIRS.raced).map(({ donor }) => pairOf([sample, donor], [0, 1])),
   ];
   const outline = { ...outlineOf(application, sample.endpoint, sample.calls), ...reads, pairs };

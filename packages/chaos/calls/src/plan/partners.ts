@@ -1,4 +1,4 @@
-import { groupsOf } from '@qflow/core';
+import { groupsOf, isNonEmpty, type NonEmpty } from '@qflow/core';
 import { type CrossTestPair, crossTestPairsIn } from './cross-test-pairs.ts';
 import type { Filter } from './filter.ts';
 import type { Exchange, Write } from './model/exchange.ts';
@@ -16,7 +16,7 @@ export interface Pairing {
   /** The request before which they run. */
   readonly at: Exchange;
   /** The first one that replays is raced. */
-  readonly alternatives: readonly RequestPair[];
+  readonly alternatives: NonEmpty<RequestPair>;
 }
 
 export interface Partners {
@@ -34,11 +34,11 @@ export function partnersIn(observed: Observed, due: readonly Path[], filter: Fil
   const keyOf = ({ first, second }: RequestPair): string => pairKey([kindOf(first), kindOf(second)]);
   const found = sequences
     .flatMap((sequence) => requestPairsIn(sequence, foreignKeys, kindOf))
-    .map((all) => ({
-      nearest: all[0]!,
-      all: all.filter(({ first, second }) => ![first, second].some(paths.isSkipped)),
-    }))
-    .filter(({ all }) => all.length > 0);
+    .flatMap((candidates) => {
+      const [nearest] = candidates;
+      const all = candidates.filter(({ first, second }) => ![first, second].some(paths.isSkipped));
+      return nearest && isNonEmpty(all) ? { nearest, all } : [];
+    });
 
   if (traffic.exchanges.every(({ test }) => test === undefined)) {
     // Any path can replay a recorded pair. The later one does, when the controls of both are known.
@@ -50,14 +50,15 @@ export function partnersIn(observed: Observed, due: readonly Path[], filter: Fil
     return { pairings, crossTestPairs: [] };
   }
 
-  const all = found.flatMap(({ all: requestPairs }): Pairing | [] => {
-    const [{ first, second }] = requestPairs as [RequestPair];
+  const all = found.flatMap(({ all: [best, ...others] }): Pairing | [] => {
+    const { first, second } = best;
     // A refusal races with the write that has caused it.
     const sample = paths.of(second) ? (second as Write) : first;
     const path = paths.of(sample);
-    if (path === undefined || !paths.of(first) || isWeak(paths.of(first)!)) return [];
-    const alternatives = requestPairs.filter((one) => one.second === second);
-    return { key: keyOf(requestPairs[0]!), path, sample, at: second, alternatives };
+    const pathOfFirst = paths.of(first);
+    if (path === undefined || pathOfFirst === undefined || isWeak(pathOfFirst)) return [];
+    const atSameRequest = others.filter((one) => one.second === second);
+    return { key: keyOf(best), path, sample, at: second, alternatives: [best, ...atSameRequest] };
   });
   const pairings = nearestOfEach(observed, filter.only ? all.filter(({ path }) => due.includes(path)) : all);
   const keys = new Set(pairings.map(({ key }) => key));
@@ -66,7 +67,7 @@ export function partnersIn(observed: Observed, due: readonly Path[], filter: Fil
     filter.owns(owner.title, owner.endpoint.name) && others.some((one) => filter.wants(one.endpoint));
   return {
     pairings: [
-      ...pairings.filter(({ path, alternatives: [one] }) => isWanted(path, [one!.first, one!.second])),
+      ...pairings.filter(({ path, alternatives: [one] }) => isWanted(path, [one.first, one.second])),
       ...limitsIn(observed, due, filter),
     ],
     crossTestPairs: crossTestPairsIn(observed, haveMet, filter.only !== undefined).filter(({ owner, other }) =>

@@ -1,5 +1,5 @@
 import type { KnownTraffic } from '@qflow/core';
-import { groupsOf } from '@qflow/core';
+import { groupsOf, type NonEmpty } from '@qflow/core';
 import { digestOf } from '../cases/case-id.ts';
 import { matchesEndpoint } from '../instruments/http/routes.ts';
 import type { Effects } from './effects.ts';
@@ -28,7 +28,7 @@ export interface Path {
 /** The way in which a source picks the request that stands for a path. */
 export interface Samples {
   /** @param isAlone its endpoint has no other path */
-  choose(writes: readonly Write[], id: string, isAlone: boolean): Pick<Path, 'sample' | 'request' | 'name' | 'title'>;
+  choose(writes: NonEmpty<Write>, id: string, isAlone: boolean): Pick<Path, 'sample' | 'request' | 'name' | 'title'>;
   /** Whether it takes a path although it only keeps caches, and its endpoint has others. */
   isNeeded(write: Write): boolean;
 }

@@ -35,7 +35,7 @@ export function previewOf(observed: Observed, plan: Plan, options: Options) {
     if (forecast.cases === 0) return WITHOUT_CASE;
     if (path.sample.test === undefined) return `${describeForecast(forecast)}; ${path.effect}`;
     const partners = own.flatMap(({ sample, pairings, borrowings }) => [
-      ...pairings.map(({ alternatives: [one] }) => (one!.first === sample ? one!.second : one!.first)),
+      ...pairings.map(({ alternatives: [one] }) => (one.first === sample ? one.second : one.first)),
       ...borrowings.map(({ donor }) => donor),
     ]);
     const names = [...new Set(partners.map(({ endpoint }) => endpoint))].join(', ');

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { HEADERS } from '@qflow/adapters';
 import type { Json } from '@qflow/checkers';
 import { excerptOf } from '@qflow/host/secrets';
+import { getOrInsert } from '../../instruments/get-or-insert.ts';
 import type {
   Entry,
   RecordedCall,
@@ -67,8 +68,7 @@ export function recordedEntry(
   // Each lane has a message of its own, and its repeat is a second delivery of that one.
   const messageIds = new WeakMap<State, readonly string[]>();
   function messageIn(state: State, lane: number) {
-    if (!messageIds.has(state)) messageIds.set(state, [randomUUID(), randomUUID()]);
-    return asMessage(request, messageIds.get(state)![lane]);
+    return asMessage(request, getOrInsert(messageIds, state, () => [randomUUID(), randomUUID()])[lane]);
   }
   /** Of its first run, which has no race and no fault. A job may put itself off between its steps. */
   let usualDeliveries: number | undefined;

@@ -2,6 +2,7 @@ import type { DataCopy } from '@qflow/core';
 import { openSession } from '@qflow/systems';
 import type { Origin } from '../../instruments/harness/entry.ts';
 import { type Instruments, openStores } from '../../instruments/harness/instruments.ts';
+import { firstStartOf, processesOf } from '../../instruments/harness/settings.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
 
 /** Undefined where the run can replace all data and processes. */
@@ -14,14 +15,14 @@ export function whyNoDeployments({ application, run }: Instruments): string | un
 /** @param copy takes the place of empty data */
 export async function deployAnew(instruments: Instruments, copy?: DataCopy): Promise<void> {
   const { run, application, stores, processes, waits } = instruments;
-  const firstStart = run.cluster.firstStart!;
+  const firstStart = firstStartOf(run.cluster);
   await stores.close();
   await waits.during('start', async () => {
     await firstStart.reset(copy);
     for (let command = 0; command < firstStart.commands; command++) await firstStart.run(command, run.signal);
     run.heartbeat?.();
     for (const node of application.hosting.tests ? processes.workers : processes.own)
-      await run.cluster.processes!.start(node);
+      await processesOf(run.cluster).start(node);
   });
   await openStores(instruments);
 }

@@ -1,4 +1,5 @@
-import { groupsOf } from '@qflow/core';
+import { groupsOf, type NonEmpty } from '@qflow/core';
+import { getOrInsert } from '../../instruments/get-or-insert.ts';
 import type { Entry, Origin, Read, State, Written } from '../../instruments/harness/entry.ts';
 import type { HttpRequest, HttpResponse } from '../../instruments/http/message.ts';
 import { writtenBy } from '../../plan/effects.ts';
@@ -31,8 +32,8 @@ function pollAfter(write: Exchange, { exchanges, isRead }: Traffic): Exchange | 
   const later = exchanges.slice(write.place + 1);
   const end = later.findIndex((one) => !one.isRead && !isRead(one));
   const ids = [...(write.ids?.values() ?? [])];
-  const scoreOf = (same: readonly Exchange[]): number =>
-    same.length + Number(same[0]!.invocation.url.split(/[/?=&]/).some((part) => ids.includes(part))) / 2;
+  const scoreOf = (same: NonEmpty<Exchange>): number =>
+    same.length + Number(same[0].invocation.url.split(/[/?=&]/).some((part) => ids.includes(part))) / 2;
   return groupsOf(later.slice(0, end < 0 ? undefined : end).filter(isRead), ({ invocation }) =>
     addressOfRead(invocation),
   ).toSorted((one, other) => scoreOf(other) - scoreOf(one))[0]?.[0];
@@ -90,8 +91,7 @@ export class Replayer {
   /** @param from the request before which it is sent */
   entryOf(exchange: Exchange, from = exchange): Entry {
     const key = `${exchange.place} ${from.place}`;
-    if (!this.#entries.has(key)) this.#entries.set(key, this.#make(exchange, from));
-    return this.#entries.get(key)!;
+    return getOrInsert(this.#entries, key, () => this.#make(exchange, from));
   }
 
   /** A request on a row that `maker` adds. After a replay of that one, it names the new row. */
@@ -144,11 +144,10 @@ export class Replayer {
   /** In another state a request may take another path of its endpoint. */
   #writtenAt({ endpoint }: Exchange): readonly Written[] {
     const { traffic, instruments } = this.#recording;
-    if (!this.#written.has(endpoint)) {
+    return getOrInsert(this.#written, endpoint, () => {
       const all = traffic.exchanges.filter((one) => one.endpoint === endpoint);
-      this.#written.set(endpoint, writtenBy(all, instruments.stores.hasDatabase));
-    }
-    return this.#written.get(endpoint)!;
+      return writtenBy(all, instruments.stores.hasDatabase);
+    });
   }
 
   #make(exchange: Exchange, from: Exchange, request: HttpRequest = exchange.invocation): Entry {

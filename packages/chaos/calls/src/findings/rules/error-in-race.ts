@@ -58,7 +58,7 @@ function tablesOfError(occurrence: OfError): readonly string[] {
 }
 
 function diagnose(occurrence: OfError, { race }: Phrases, uncaught: string | undefined): Partial<Diagnosis> {
-  const statements = deadlockIn(occurrence).map(({ call }) => `"${brief(call!)}"`);
+  const statements = deadlockIn(occurrence).map(({ call }) => `"${brief(call)}"`);
   if (statements.length > 0)
     return {
       title: `${race} ends in a deadlock of ${statements.join(' and ')}`,

@@ -1,5 +1,5 @@
 import { type Call, isAmong } from '../trace/call.ts';
-import { factOf, type LinePair, pathsThatDiffer } from './compare.ts';
+import { factOf, type LinePair, pathsIn, pathsThatDiffer } from './compare.ts';
 import { STEP } from './facts.ts';
 import { hasTime } from './generated.ts';
 import type { Line } from './masks.ts';
@@ -12,7 +12,7 @@ import { isNamedAmount, isNamedAttempts, isNamedNote, isNamedRecord } from './na
  */
 export function recordsAttempt(pair: LinePair, whole: readonly Line[], calls: readonly Call[]): boolean {
   const fact = factOf(pair);
-  const paths = pathsThatDiffer(...pair);
+  const paths = pathsIn(pair);
   const isTime = (path: string): boolean => hasTime(pair[1]?.fact.fields.get(path)?.join() ?? '');
   const isNamed = isNamedRecord(fact) || isNamedAttempts(fact.subject);
   const isNewRow = fact.kind === 'added' && pair[0] === undefined;

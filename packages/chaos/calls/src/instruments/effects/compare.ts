@@ -12,7 +12,8 @@ export interface Mismatch {
   readonly extra: readonly Line[];
 }
 
-export type LinePair = readonly [expected: Line | undefined, found: Line | undefined];
+/** One line as it was expected and as it was found. At least one side has it. */
+export type LinePair = readonly [expected: Line, found: Line | undefined] | readonly [expected: undefined, found: Line];
 
 const MOST_DIFFERENCES = 8;
 const MOST_FIELDS = 5;
@@ -21,7 +22,8 @@ const LONGEST_VALUE = 60;
 
 export const isRead = ({ fact }: Line): boolean => fact.kind === 'read';
 export const storedIn = (lines: readonly Line[]): readonly Line[] => lines.filter((line) => !isRead(line));
-export const factOf = ([expected, found]: LinePair): Fact => (expected ?? found)!.fact;
+export const lineOf = ([expected, found]: LinePair): Line => (expected === undefined ? found : expected);
+export const factOf = (pair: LinePair): Fact => lineOf(pair).fact;
 export const isStored = (pair: LinePair): boolean => factOf(pair).store !== undefined;
 export const linesIn = ({ missing, extra }: Mismatch): readonly Line[] => [...missing, ...extra];
 
@@ -46,6 +48,8 @@ export const pathsThatDiffer = (one: Line | undefined, other: Line | undefined):
   [...new Set([...(one?.fields.keys() ?? []), ...(other?.fields.keys() ?? [])])].filter(
     (path) => one?.fields.get(path) !== other?.fields.get(path),
   );
+
+export const pathsIn = ([expected, found]: LinePair): readonly string[] => pathsThatDiffer(expected, found);
 
 /** Each missing line with the extra one that stands in its place, if any does. */
 export function pairsIn({ missing, extra }: Mismatch): readonly LinePair[] {
@@ -82,23 +86,22 @@ export function differencesOf(mismatch: Mismatch): readonly CaseDifference[] {
   const tells = ({ fact }: Line): boolean =>
     fact.kind !== 'shared' ||
     !all.some((one) => one.fact.kind !== 'shared' && (one.fact.subject === fact.subject || !fact.store));
-  const [missing, extra] = [mismatch.missing, mismatch.extra].map((lines) =>
-    lines.filter(tells).slice(0, 10 * MOST_DIFFERENCES),
-  );
-  return pairsIn({ missing: missing!, extra: extra! })
-    .toSorted((one, other) => Number(isRead(one[0] ?? one[1]!)) - Number(isRead(other[0] ?? other[1]!)))
+  const shown = (lines: readonly Line[]) => lines.filter(tells).slice(0, 10 * MOST_DIFFERENCES);
+  return pairsIn({ missing: shown(mismatch.missing), extra: shown(mismatch.extra) })
+    .toSorted((one, other) => Number(isRead(lineOf(one))) - Number(isRead(lineOf(other))))
     .slice(0, MOST_DIFFERENCES)
-    .map(([expected, found]) => {
-      const { store, subject, owner, kind } = (expected ?? found)!.fact;
+    .map((pair) => {
+      const [expected, found] = pair;
+      const { store, subject, owner, kind } = factOf(pair);
       const differing = pathsThatDiffer(expected, found);
       const paths = differing.includes(STATUS) ? [STATUS] : differing;
-      const nouns = isSent((expected ?? found)!.fact) ? ['call', 'no such call'] : words[kind];
+      const nouns = isSent(factOf(pair)) ? ['call', 'no such call'] : words[kind];
       const textOf = (line: Line | undefined): string =>
         line === undefined ? nouns[1] : [nouns[0], fieldsText(line, paths)].filter(Boolean).join(': ');
       const table = `${withPlaceholders(subject)} ${owner}`.trim();
       const sides = { expected: textOf(expected), found: textOf(found) };
       if (store === undefined) return { subject, ...sides };
-      return { subject: `${store.service}: ${table}`, ...sides, brief: briefOf([expected, found], table) };
+      return { subject: `${store.service}: ${table}`, ...sides, brief: briefOf(pair, table) };
     });
 }
 
@@ -106,7 +109,7 @@ function briefOf(pair: LinePair, table: string): NonNullable<CaseDifference['bri
   const [expected, found] = pair;
   const fact = factOf(pair);
   // Both sides have to show the same fields.
-  const paths = mostTellingFirst(pathsThatDiffer(...pair), (expected ?? found)!);
+  const paths = mostTellingFirst(pathsIn(pair), lineOf(pair));
   const more = paths.length > MOST_BRIEF_FIELDS ? '; …' : '';
   const sideOf = (line: Line | undefined): string =>
     line === undefined

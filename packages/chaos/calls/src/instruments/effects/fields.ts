@@ -1,3 +1,4 @@
+import { getOrInsert } from '../get-or-insert.ts';
 import { type GeneratedNames, spelt, withTokens } from './generated.ts';
 
 /** The leaves of a document by path. The elements of a list share one path. */
@@ -51,8 +52,7 @@ export function fieldsOf(document: unknown, names: Names): Fields {
   function visit(given: unknown, path: string, depth: number): void {
     const value = typeof given === 'string' ? parsed(given) : given;
     if (typeof value !== 'object' || value === null || depth === DEEPEST) {
-      if (!fields.has(path)) fields.set(path, []);
-      fields.get(path)!.push(normalised(String(value), names));
+      getOrInsert(fields, path, () => []).push(normalised(String(value), names));
     } else if (Array.isArray(value)) {
       for (const element of value)
         if (!isEarlier(JSON.stringify(element), nameOf)) visit(element, `${path}[]`, depth + 1);

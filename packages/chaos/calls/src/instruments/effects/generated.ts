@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { getOrInsert } from '../get-or-insert.ts';
 
 // An id or a time stays in its text as a token with two spellings: its value, and a name that is equal in every run. The masks
 // choose the most telling spelling that fault-free runs agree on.
@@ -24,8 +25,7 @@ export class Times {
 
   readonly nameOf = (ms: number): string => {
     if (ms > performance.timeOrigin - GRAIN_MS / 2 && ms < Date.now() + GRAIN_MS / 2) return 'now';
-    if (!this.#names.has(ms)) this.#names.set(ms, `now${durationOf(rounded(ms - Date.now()))}`);
-    return this.#names.get(ms)!;
+    return getOrInsert(this.#names, ms, () => `now${durationOf(rounded(ms - Date.now()))}`);
   };
 }
 

@@ -5,11 +5,12 @@ import {
   compare,
   factOf,
   type LinePair,
+  lineOf,
   linesIn,
   type Mismatch,
   mismatchOf,
   pairsIn,
-  pathsThatDiffer,
+  pathsIn,
   storedIn,
 } from './compare.ts';
 import { type Fact, STEP } from './facts.ts';
@@ -127,7 +128,7 @@ export class Grader {
   /** A key may expire at any moment, and a timer or a start writes tables of its own. */
   #comesAndGoes(pair: LinePair): boolean {
     const fact = factOf(pair);
-    if (this.isInsistedOn((pair[0] ?? pair[1])!)) return false;
+    if (this.isInsistedOn(lineOf(pair))) return false;
     if (fact.expires !== undefined && pair.includes(undefined)) return this.#hasData;
     return !this.#isKnown(fact) && (fact.store === undefined || this.#grounds.isOfRequest?.(fact) === false);
   }
@@ -135,8 +136,8 @@ export class Grader {
   /** The first rule that fits decides. */
   #excuseOf(pair: LinePair, lines: readonly Line[]): Excuse | undefined {
     const fact = factOf(pair);
-    const paths = pathsThatDiffer(...pair);
-    if (this.isInsistedOn((pair[0] ?? pair[1])!, paths)) return undefined;
+    const paths = pathsIn(pair);
+    if (this.isInsistedOn(lineOf(pair), paths)) return undefined;
     if (fact.store?.service === REPLACED.name) return 'replaced';
     if (!this.#isKnown(fact)) return 'error-path';
     const isOfColumns = fact.kind === 'changed' || fact.kind === 'shared' || !pair.includes(undefined);
@@ -177,7 +178,7 @@ export class Grader {
   #isAlsoOfRefusal(fact: Fact, paths: readonly string[]): boolean {
     const own = (this.#grounds.ofRefusal ?? []).filter((pair) => shareTable(factOf(pair), fact));
     if (own.length === 0 || isSent(fact)) return false;
-    const changed = own.flatMap((pair) => pathsThatDiffer(...pair));
+    const changed = own.flatMap((pair) => pathsIn(pair));
     // A row with the request's value is its data, even if a refusal leaves one too.
     const isData = [...fact.fields.values()].join().includes('‹');
     return fact.kind === 'added' ? !isData : paths.length > 0 && paths.every((path) => changed.includes(path));

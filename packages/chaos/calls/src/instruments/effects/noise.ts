@@ -1,5 +1,5 @@
 import { isAmong, isSameTable } from '../trace/call.ts';
-import { factOf, isStored, type LinePair, pathsThatDiffer } from './compare.ts';
+import { factOf, isStored, type LinePair, pathsIn } from './compare.ts';
 import type { Line } from './masks.ts';
 import { columnName, isListed, tableOf } from './names.ts';
 
@@ -34,7 +34,7 @@ export function withNoiseMarked(line: Line, noise: Noise, compared: readonly str
 export function noiseIn(pair: LinePair): NoiseKind | undefined {
   if (pair.every((line) => line === undefined || line.isLogged)) return 'log';
   const stamps = pair.flatMap((line) => line?.stamps ?? []);
-  return stamps.length > 0 && pathsThatDiffer(...pair).every((path) => stamps.includes(path)) ? 'stamp' : undefined;
+  return stamps.length > 0 && pathsIn(pair).every((path) => stamps.includes(path)) ? 'stamp' : undefined;
 }
 
 /** Whether a read only lists other entries of a log. A number beside its list may be their sum. */
@@ -43,7 +43,7 @@ export function listsLog(read: LinePair, all: readonly LinePair[]): boolean {
   return (
     !isStored(read) &&
     (factOf(read).touches ?? []).some((table) => isAmong(table, logs)) &&
-    pathsThatDiffer(...read).every((path) => path.includes('[]'))
+    pathsIn(read).every((path) => path.includes('[]'))
   );
 }
 

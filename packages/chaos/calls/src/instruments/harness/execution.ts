@@ -72,6 +72,13 @@ export class Execution {
     return new Execution(this.#instruments, this.#scenario, state, this.#hasReads).fromNow();
   }
 
+  /** The latest reply to an entry that this run has sent. */
+  replyTo(lane = 0): Reply {
+    const reply = this.replies[lane];
+    if (reply === undefined) throw new TypeError(`entry ${lane} has not been sent`);
+    return reply;
+  }
+
   readonly send = (lane = 0): Promise<Reply> => this.#send(lane, true);
 
   /** For a race or a fault, which the retries of a task must outlast. Where the reply `comesAgain`, `send` has to follow. */

@@ -1,4 +1,5 @@
 import type { CaseRun, TracedCall } from '@qflow/core';
+import { getOrInsert } from '../get-or-insert.ts';
 import type { Call } from '../trace/call.ts';
 
 /** An operation whose experiment has waited for its late writes, and has found none. */
@@ -31,8 +32,7 @@ export class Learnt {
 
   static in(run: CaseRun): Learnt {
     const key = run.shared ?? run;
-    if (!Learnt.#ofRuns.has(key)) Learnt.#ofRuns.set(key, new Learnt());
-    return Learnt.#ofRuns.get(key)!;
+    return getOrInsert(Learnt.#ofRuns, key, () => new Learnt());
   }
 
   /** @param operation absent: the experiment sends none before its cases, so any one tells */

@@ -1,5 +1,6 @@
 import type { CaseRun, ClusterNode, Service } from '@qflow/core';
 import type { Waits } from '../trace/waits.ts';
+import { processesOf } from './settings.ts';
 
 /** @property error the uncaught error, where an adapter has told it */
 export type Exit = ReturnType<CaseRun['exits']>[number] & { readonly error?: string };
@@ -48,7 +49,7 @@ export class Processes {
     const fromMs = cluster.clock.nowNs() / 1e6;
     const scope = healing.scope();
     await scope.register({ undo: 'processes.start', node: name });
-    if ((await cluster.processes!.state(node)) !== 'gone') await cluster.processes!.kill(node);
+    if ((await processesOf(cluster).state(node)) !== 'gone') await processesOf(cluster).kill(node);
     try {
       await meanwhile?.();
     } finally {
@@ -85,8 +86,8 @@ export class Processes {
     const { cluster, healing } = this.#run;
     const scope = healing.scope();
     for (const node of this.workers) {
-      await scope.register({ undo: 'processes.resume', process: cluster.processes!.identityOf(node) });
-      await cluster.processes!.pause(node);
+      await scope.register({ undo: 'processes.resume', process: processesOf(cluster).identityOf(node) });
+      await processesOf(cluster).pause(node);
     }
     return () => scope.now();
   }

@@ -91,7 +91,7 @@ export class Requester {
   /** @param poll the call with which the timer finds the work of this entry */
   async awaitTimer(entry: Entry, timer: Timer, poll: Call): Promise<void> {
     const profile = await this.profileOf(entry);
-    this.#awaitedTimers.set(timer.calls[0]!, timer);
+    this.#awaitedTimers.set(timer.calls[0], timer);
     if (profile.jobs.length === 0) this.#profiles.set(originalOf(entry), { ...profile, poll });
   }
 

@@ -36,11 +36,16 @@ export interface Reference {
 /** A pool may still hold connections that an earlier case has broken. */
 const TRIES = 3;
 
+/** `Sampler.reference` takes at least one run, so these three never lack their result. */
+export const firstSampleOf = ({ samples }: Pick<Reference, 'samples'>): Sample => samples[0]!;
+export const replyIn = (reference: Reference, lane = 0): Reply => firstSampleOf(reference).replies[lane]!;
+export const traceIn = ({ traces }: Sample, lane = 0): readonly Call[] => traces[lane]!;
+
 export const entryIn = ({ scenario }: Reference): Entry => scenario.entries[0];
 
 export const callsOf = ({ samples }: Reference, request = 0): readonly Call[] =>
   // How often a worker wakes up depends on chance.
-  commonTo(samples.map(({ traces }) => traces[request]!)).filter(
+  commonTo(samples.map((sample) => traceIn(sample, request))).filter(
     ({ isBlocking, occurrence }) => !isBlocking || occurrence === 1,
   );
 
@@ -158,7 +163,7 @@ export class Sampler {
     return noise === undefined ? lines : lines.map((line) => withNoiseMarked(line, noise, compare));
   }
 
-  readonly effectOf = ({ samples }: Reference): readonly Line[] => this.linesOf(samples[0]!.facts);
+  readonly effectOf = (reference: Reference): readonly Line[] => this.linesOf(firstSampleOf(reference).facts);
 
   /** Names the data in which a mask may hide a finding. */
   listMasks(): void {
@@ -194,10 +199,10 @@ export class Sampler {
 
   /** A stamp from a sequence looks like a counter, until a request on another item comes between. Its gaps mean nothing. */
   async #maskSequences(plain: Reference): Promise<void> {
-    const { scenario, samples } = plain;
+    const { scenario } = plain;
     const counters = (facts: readonly Fact[]) =>
       facts.filter(({ fields }) => [...fields.keys()].some((path) => path.endsWith(STEP)));
-    const usual = counters(samples[0]!.facts);
+    const usual = counters(firstSampleOf(plain).facts);
     if (!scenario.origin.makesItem || this.#instruments.requester.gateBefore(entryIn(plain)) || usual.length === 0)
       return;
     const late = await this.begin(scenario);

@@ -2,6 +2,7 @@ import { CoverageLog } from '@qflow/adapters';
 import type { Changes } from '../changes/changes.ts';
 import { Impact, type Occasion } from '../changes/impact.ts';
 import { stacksFileOf } from '../code/stacks-file.ts';
+import { getOrInsert } from '../get-or-insert.ts';
 import { isOfApplication } from '../rewind/stores.ts';
 import type { Instruments } from './instruments.ts';
 
@@ -38,8 +39,7 @@ export class Since {
 
   get log(): CoverageLog {
     const file = stacksFileOf(this.#instruments.run.cluster)!;
-    if (!this.#logs.has(file)) this.#logs.set(file, new CoverageLog(file));
-    return this.#logs.get(file)!;
+    return getOrInsert(this.#logs, file, () => new CoverageLog(file));
   }
 
   /** @param lines by default, those since the last reading */

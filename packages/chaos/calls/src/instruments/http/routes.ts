@@ -2,6 +2,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type CaseRun, messageOf, serversOf } from '@qflow/core';
 import type { Application } from '@qflow/systems';
+import { escapeRegExp } from 'es-toolkit';
 import { parse } from 'yaml';
 import type { HttpRequest } from './message.ts';
 import { replay } from './replay.ts';
@@ -18,7 +19,6 @@ interface Route {
 
 const loaded = new WeakMap<Application, readonly Route[]>();
 const parameter = /\{[^{}]*\}/g;
-const literal = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 
 export const withStars = (name: string): string => name.replace(parameter, '*');
 
@@ -26,7 +26,7 @@ export const withStars = (name: string): string => name.replace(parameter, '*');
 export function matchesEndpoint(patterns: readonly string[], name: string): boolean {
   const plain = withStars(name);
   return patterns.some((pattern) => {
-    const parts = pattern.split(/\*+/).map((part) => literal(withStars(part)));
+    const parts = pattern.split(/\*+/).map((part) => escapeRegExp(withStars(part)));
     return new RegExp(`^${parts.join('.*')}( .+)?$`).test(plain);
   });
 }
@@ -80,6 +80,6 @@ function routesIn(text: string): readonly Route[] {
     .sort((one, other) => parametersOf(one) - parametersOf(other))
     .map((name) => ({
       name,
-      pattern: new RegExp(`^${name.replace(/\/$/, '').split(parameter).map(literal).join('[^/]+')}/?$`),
+      pattern: new RegExp(`^${name.replace(/\/$/, '').split(parameter).map(escapeRegExp).join('[^/]+')}/?$`),
     }));
 }

@@ -1,3 +1,4 @@
+import { isNonEmpty } from '@qflow/core';
 import { type Call, hasData, isSameTable, keyOf, mayTakeBacklog } from './call.ts';
 import { SharedCalls } from './shared-calls.ts';
 import { longestGapMs, sees, type Timer, timersIn } from './timers.ts';
@@ -84,7 +85,7 @@ export class Background {
     return this.#timers.flatMap(({ periodMs, calls }) => {
       const sinceMs = Math.min(this.#learntAtMs, nowMs - 2 * periodMs);
       const lasting = calls.filter((call) => this.lastMsOf(call) > sinceMs);
-      return lasting.length === 0 ? [] : { periodMs, calls: lasting };
+      return isNonEmpty(lasting) ? { periodMs, calls: lasting } : [];
     });
   }
 

@@ -1,3 +1,4 @@
+import { groupsOf, type NonEmpty } from '@qflow/core';
 import { type Call, keyOf, mayTakeBacklog } from './call.ts';
 import { longestGapMs } from './timers.ts';
 
@@ -15,16 +16,16 @@ const msOf = ({ startNs }: Call): number => startNs / 1e6;
  * @param settledMs a queue has delivered such jobs by then
  */
 export function sortIdleCalls(trace: readonly Call[], open: readonly Call[], settledMs: number, nowMs: number) {
-  const groups = [...new Set(trace.map(keyOf))].map((key) => trace.filter((call) => keyOf(call) === key));
+  const groups = groupsOf(trace, keyOf);
   const polls = groups.filter(
-    ([first, ...later]) => !first!.isBlocking && !first!.isEmpty && later.some(({ isEmpty }) => isEmpty),
+    ([first, ...later]) => !first.isBlocking && !first.isEmpty && later.some(({ isEmpty }) => isEmpty),
   );
   const drainedMs = Math.max(...polls.map((same) => msOf(same.find(({ isEmpty }) => isEmpty)!)));
-  function isRepeated(same: readonly Call[]): boolean {
-    const firstMs = msOf(same[0]!);
+  function isRepeated(same: NonEmpty<Call>): boolean {
+    const firstMs = msOf(same[0]);
     const lastMs = msOf(same.at(-1)!);
     const gapMs = longestGapMs(same);
-    if (mayTakeBacklog(same[0]!)) return true;
+    if (mayTakeBacklog(same[0])) return true;
     if (lastMs <= Math.max(settledMs, Math.max(drainedMs, firstMs) + TICK_MS)) return false;
     // A call that always finds work has to come a third time, and to go on.
     return (
@@ -35,7 +36,7 @@ export function sortIdleCalls(trace: readonly Call[], open: readonly Call[], set
   const isOfJob = (call: Call): boolean =>
     msOf(call) < drainedMs ||
     (msOf(call) < settledMs && [...trace, ...open].some(({ isBlocking, from }) => isBlocking && from === call.from));
-  const keys = new Set(groups.filter(isRepeated).map(([first]) => keyOf(first!)));
+  const keys = new Set(groups.filter(isRepeated).map(([first]) => keyOf(first)));
   return {
     repeated: trace.filter((call) => keys.has(keyOf(call))),
     single: trace.findLast((call) => !keys.has(keyOf(call)) && !isOfJob(call)),

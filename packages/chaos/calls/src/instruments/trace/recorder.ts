@@ -223,12 +223,12 @@ export class Recorder {
 
   /** Waits until a timer has made each of its calls since then, and resolves with whether it has. */
   untilTick(timer: Timer, sinceMs = this.nowMs): Promise<boolean> {
-    const what = `the timer of "${brief(timer.calls[0]!)}"`;
+    const what = `the timer of "${brief(timer.calls[0])}"`;
     const { background } = this;
     // The end of an earlier tick and the start of the next make no whole one.
     const isWhole = (): boolean =>
-      background.lastMsOf(timer.calls.at(-1)!) >= background.lastMsOf(timer.calls[0]!) ||
-      this.nowMs > background.lastMsOf(timer.calls[0]!) + timer.periodMs / 2;
+      background.lastMsOf(timer.calls.at(-1)!) >= background.lastMsOf(timer.calls[0]) ||
+      this.nowMs > background.lastMsOf(timer.calls[0]) + timer.periodMs / 2;
     return this.until(
       'tick',
       () => !background.lackingIn(timer, sinceMs) && isWhole(),

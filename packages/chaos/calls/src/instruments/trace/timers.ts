@@ -1,3 +1,4 @@
+import { isNonEmpty, type NonEmpty } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
 import { type Call, hasData, isSameTable, keyOf } from './call.ts';
 
@@ -5,7 +6,7 @@ import { type Call, hasData, isSameTable, keyOf } from './call.ts';
 export interface Timer {
   readonly periodMs: number;
   /** Of one tick, in their order. */
-  readonly calls: readonly Call[];
+  readonly calls: Readonly<NonEmpty<Call>>;
 }
 
 /** Two periods that differ by less than this factor are the same. */
@@ -32,20 +33,23 @@ export const longestGapMs = (calls: readonly Call[]): number => Math.max(0, ...g
 
 /** @param idle the repeated calls of a time without requests */
 export function timersIn(idle: readonly Call[], periodMsOf: (call: Call) => number): readonly Timer[] {
-  const groups: Call[][] = [];
+  const groups: NonEmpty<Call>[] = [];
   for (const call of idle.filter((one) => hasData(one) && !one.isBlocking && one.outcome === 'ok')) {
-    const isAlike = ([first]: readonly Call[]): boolean =>
-      first!.caller === call.caller && Math.abs(Math.log(periodMsOf(first!) / periodMsOf(call))) < Math.log(ALIKE);
-    (groups.find(isAlike) ?? groups[groups.push([]) - 1]!).push(call);
+    const isAlike = ([first]: NonEmpty<Call>): boolean =>
+      first.caller === call.caller && Math.abs(Math.log(periodMsOf(first) / periodMsOf(call))) < Math.log(ALIKE);
+    const group = groups.find(isAlike);
+    if (group === undefined) groups.push([call]);
+    else group.push(call);
   }
-  return groups.map((calls) => {
+  return groups.flatMap((calls) => {
     const periodMs = Math.max(...calls.map(periodMsOf));
-    return { periodMs, calls: tickOf(calls, periodMs) };
+    const tick = tickOf(calls, periodMs);
+    return isNonEmpty(tick) ? { periodMs, calls: tick } : [];
   });
 }
 
 /** A tick begins after the longest silence. The listening may have ended within it, so the earlier calls follow. */
-function tickOf(all: readonly Call[], periodMs: number): readonly Call[] {
+function tickOf(all: readonly Call[], periodMs: number): Call[] {
   const from = gapsMsOf(all).indexOf(longestGapMs(all)) + 1;
   const tick: Call[] = [];
   for (const call of [...all.slice(from), ...all.slice(0, from)]) {

@@ -3,7 +3,7 @@ import { whyUndecoded } from '@qflow/protocols';
 import { isRead } from '../effects/compare.ts';
 import type { Scenario } from '../harness/entry.ts';
 import { openStores } from '../harness/instruments.ts';
-import { callsOf, entryIn, type Reference, type Sampling } from '../harness/sampler.ts';
+import { callsOf, entryIn, type Reference, type Sampling, traceIn } from '../harness/sampler.ts';
 import { trafficOf } from '../state/dependencies.ts';
 import { sqliteOf, watchFiles } from '../state/files.ts';
 import { hasData, keyOf } from '../trace/call.ts';
@@ -51,7 +51,7 @@ export async function survey(
 }
 
 const gapsOf = ({ stores }: Sampling, { samples }: Reference) =>
-  stores.gapsOf(samples.flatMap(({ traces }) => traces[0]!));
+  stores.gapsOf(samples.flatMap((sample) => traceIn(sample)));
 
 async function unseenIn(context: Sampling, plain: Reference): Promise<readonly Unseen[]> {
   const entry = entryIn(plain);
@@ -65,7 +65,7 @@ async function unseenIn(context: Sampling, plain: Reference): Promise<readonly U
       .filter(({ service }) => !ignore.includes(service))
       .map((link): Unseen => ({ operation, cause: 'undecoded', ...link })),
     ...unconsumedIn(
-      plain.samples.map(({ traces }) => traces[0]!),
+      plain.samples.map((sample) => traceIn(sample)),
       ignore,
     ).map(
       ({ writes, shape, delayedIn }): Unseen => ({

@@ -1,4 +1,4 @@
-import { compare, pairsIn, pathsThatDiffer } from '../effects/compare.ts';
+import { compare, lineOf, pairsIn, pathsIn } from '../effects/compare.ts';
 import type { Fact } from '../effects/facts.ts';
 import { Masks } from '../effects/masks.ts';
 import type { Scenario } from '../harness/entry.ts';
@@ -16,7 +16,7 @@ export async function observeTicks(context: Sampling, scenario: Scenario): Promi
   const masks = new Masks(application.requests.ignore);
   const changedIn = (before: readonly Fact[], after: readonly Fact[]): readonly string[] =>
     pairsIn(compare(masks.linesOf(before), masks.linesOf(after))).flatMap((pair) =>
-      pathsThatDiffer(...pair).map((path) => `${(pair[0] ?? pair[1])!.name} ${path}`),
+      pathsIn(pair).map((path) => `${lineOf(pair).name} ${path}`),
     );
   for (const timer of requester.gateBefore(entry) ? [] : recorder.timers) {
     const poll = timer.calls.find((one) => !one.isEmpty && calls.some((call) => call.isDurable && sees(one, call)));

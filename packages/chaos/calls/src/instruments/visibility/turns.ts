@@ -2,6 +2,7 @@ import { areEqual, isRead } from '../effects/compare.ts';
 import type { Line } from '../effects/masks.ts';
 import type { Scenario } from '../harness/entry.ts';
 import type { Reference, Sampling } from '../harness/sampler.ts';
+import { traceIn } from '../harness/sampler.ts';
 import type { Call } from '../trace/call.ts';
 import { WAITS } from '../trace/waits.ts';
 import type { Unseen } from './unseen.ts';
@@ -48,7 +49,7 @@ async function steadyRuns(
   // A pool may have closed its connection in that time, and a login takes turns.
   await sampler.reference(scenario, [0], 1);
   const plain = await sampler.reference(scenario, [0], SAMPLES);
-  const counts = new Set(plain.samples.map(({ traces }) => countIn(traces[0]!)));
+  const counts = new Set(plain.samples.map((sample) => countIn(traceIn(sample))));
   return counts.size === 1 && !counts.has(0) ? plain : undefined;
 }
 

@@ -2,7 +2,7 @@ import { type Attempt, NOTHING } from '../../cases/case.ts';
 import { brokenReadIn, compared, storedDifferences, type Violation } from '../../cases/violation.ts';
 import { onlyWarns } from '../../findings/policy.ts';
 import { rules } from '../../findings/rules/catalogue.ts';
-import { linesIn, type Mismatch, mismatchOf, pathsThatDiffer, storedIn } from '../../instruments/effects/compare.ts';
+import { factOf, linesIn, type Mismatch, mismatchOf, pathsIn, storedIn } from '../../instruments/effects/compare.ts';
 import { allPairsIn, type Graded } from '../../instruments/effects/grader.ts';
 import { isError } from '../../instruments/effects/status.ts';
 import type { Read, Scenario } from '../../instruments/harness/entry.ts';
@@ -44,7 +44,7 @@ export async function withBrokenReads(
 
   const results = resultsOf(context);
   const leftover = JSON.stringify(
-    storedDifferences(violation).map((pair) => [pair.map((line) => line?.name), pathsThatDiffer(...pair)]),
+    storedDifferences(violation).map((pair) => [pair.map((line) => line?.name), pathsIn(pair)]),
   );
   // A read that has had no time to recover must not decide a whole attempt.
   const key = context.verifier.isBrief && !results.has(leftover) ? `brief ${leftover}` : leftover;
@@ -94,7 +94,7 @@ async function findBrokenRead(context: Context, failure: Violation, { scenario, 
   }
   const isDisturbed = async () => (await disturb(await sampler.begin(scenario))) !== null;
 
-  const tables = storedDifferences(failure).map(([expected, found]) => (expected ?? found)!.fact.subject);
+  const tables = storedDifferences(failure).map((pair) => factOf(pair).subject);
   const isFar = ({ touches = [] }: Read): number => Number(!tables.some((table) => isAmong(table, touches)));
   const all = subject.allReads!.toSorted((one, other) => isFar(one) - isFar(other));
   if (all.length > MOST_READS)

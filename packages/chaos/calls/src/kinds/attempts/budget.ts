@@ -37,7 +37,7 @@ export const MOST_STARTS = { usual: 12, slow: 3 };
 export const WHOLE_START = 'each case takes a whole start; --all-cases runs them all';
 
 export const quotaOfTimer = (noun: string, { periodMs, calls }: Timer): Quota => ({
-  of: `${noun} of the timer of "${brief(calls[0]!)}"`,
+  of: `${noun} of the timer of "${brief(calls[0])}"`,
   most: Math.ceil(TIMER_MS / (2 * Math.max(periodMs, 500))),
   why: `each waits for ticks of ${(periodMs / 1_000).toFixed(1)} s; --all-cases runs them`,
 });

@@ -1,4 +1,5 @@
 import type { Subject } from '../../cases/subject.ts';
+import { getOrInsert } from '../../instruments/get-or-insert.ts';
 import { entryIn, type Reference, type Sampling } from '../../instruments/harness/sampler.ts';
 import type { Timer } from '../../instruments/trace/timers.ts';
 import type { Budget } from './budget.ts';
@@ -16,7 +17,7 @@ export interface Context extends Sampling {
 /** Lets several kinds share what one of them has learnt about a subject. */
 export function once<Result>(learn: (context: Context) => Result): (context: Context) => Result {
   const results = new WeakMap<Context, Result>();
-  return (context) => results.get(context) ?? results.set(context, learn(context)).get(context)!;
+  return (context) => getOrInsert(results, context, () => learn(context));
 }
 
 /** None for an entry before which a job is put off, since that would stop its timer. */

@@ -31,7 +31,7 @@ export function judgeRuns(found: readonly Line[], expected: Expected): readonly 
   // A command that takes a few rows in each run has gone on to further ones.
   const has = (lines: readonly Line[], { text }: Line): boolean => lines.some((one) => one.text === text);
   const further = pairsIn(grader.grade(whole, twice)).flatMap(([earlier, line]) =>
-    earlier === undefined && has(found, line!) && !has(whole, line!) ? line! : [],
+    earlier === undefined && has(found, line) && !has(whole, line) ? line : [],
   );
   return judgeAcknowledged(found, { ...expected, whole: [...whole, ...further] });
 }
@@ -69,7 +69,7 @@ export async function faultCommand(
       changes.some(({ expires }) => expires) &&
       recorder.trace.every(({ protocol }) => traitsOf(protocol).usuallyCaches);
     if (isTurnedAway || leasesIn(changes).some((one) => !leases.includes(one)))
-      return { rule: 'blocked-retry', status: execution.replies[0]!.code, ...evidence };
+      return { rule: 'blocked-retry', status: execution.replyTo(0).code, ...evidence };
     // No command can send a mail exactly once. But it learns of a mail that has failed, and can keep that one due.
     const hasSeenFailure = !isKill(fault) && evidence.mismatch.missing.some(({ fact }) => isWrittenBy(fact, point));
     const excused = hasSeenFailure ? violation : withBestEffort(violation, expected);
@@ -79,8 +79,7 @@ export async function faultCommand(
   steps.push({ lane: 0, kind: 'note', text: 'the next run' }, ...(await sendAndRest(context, execution)));
   let looks = 0;
   const lasting = await verifier.untilRight(async () => {
-    if (execution.replies[0]!.meaning === 'timeout')
-      return [{ rule: 'hang', subject: 'the next run', sender: 'retry' }];
+    if (execution.replyTo(0).meaning === 'timeout') return [{ rule: 'hang', subject: 'the next run', sender: 'retry' }];
     // The claim of the disturbed run may have expired by now.
     if (looks++ > 0 && (await judge()).some(isUnfinished)) await sendAndRest(context, execution);
     const violations: Violation[] = [];

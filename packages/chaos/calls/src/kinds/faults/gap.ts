@@ -1,12 +1,5 @@
 import { groupsOf } from '@qflow/core';
-import {
-  factOf,
-  isStored,
-  type LinePair,
-  mismatchOf,
-  pairsIn,
-  pathsThatDiffer,
-} from '../../instruments/effects/compare.ts';
+import { factOf, isStored, type LinePair, mismatchOf, pairsIn, pathsIn } from '../../instruments/effects/compare.ts';
 import { isIdColumn, ONCE, STATUS, STEP } from '../../instruments/effects/facts.ts';
 import { spelt } from '../../instruments/effects/generated.ts';
 import type { Graded } from '../../instruments/effects/grader.ts';
@@ -31,7 +24,7 @@ const valuesAt = (line: Line | undefined, path: string): readonly string[] =>
 export function isGap(mismatch: Graded, whole: readonly Line[], found: readonly Line[], mayDerive: boolean): boolean {
   const ids = newIdsOf(mismatch, whole, found);
   const pairs = pairsIn(mismatch);
-  const follows = (pair: LinePair): boolean => pathsThatDiffer(...pair).every((path) => followsAt(pair, path, ids));
+  const follows = (pair: LinePair): boolean => pathsIn(pair).every((path) => followsAt(pair, path, ids));
   if (!pairs.some(isStored) || pairs.some((pair) => pair.includes(undefined) || pointsElsewhere(pair, ids)))
     return false;
   if (pairs.every(follows)) return true;
@@ -75,7 +68,7 @@ function followsAt(pair: LinePair, path: string, ids: readonly Move[]): boolean 
 
 /** A column that had the id of a new row, and now has another. */
 const pointsElsewhere = (pair: LinePair, ids: readonly Move[]): boolean =>
-  pathsThatDiffer(...pair)
+  pathsIn(pair)
     .filter(isIdColumn)
     .flatMap((path) => movesAt(pair, path))
     .some((move) => ids.some(([from]) => from === move[0]) && !isAmong(move, ids));

@@ -5,7 +5,7 @@ import type { Line } from '../../instruments/effects/masks.ts';
 import { isWrittenBy } from '../../instruments/effects/roles.ts';
 import type { Execution } from '../../instruments/harness/execution.ts';
 import { isJob } from '../../instruments/harness/profile.ts';
-import { callsOf, entryIn } from '../../instruments/harness/sampler.ts';
+import { callsOf, entryIn, replyIn } from '../../instruments/harness/sampler.ts';
 import { untilTrapped } from '../../instruments/harness/trapped.ts';
 import type { Call } from '../../instruments/trace/call.ts';
 import { sees } from '../../instruments/trace/timers.ts';
@@ -28,8 +28,7 @@ async function progressOf({ requester }: Context, { replies: [reply], words }: E
 export async function learnJobStates(context: Context): Promise<JobStates | undefined> {
   const { sampler, recorder, requester, plain } = context;
   const writes = callsOf(plain).filter((call) => isJob(call) && !call.isBlocking);
-  if (writes.length === 0 || !plain.samples[0]!.replies[0]!.progress || requester.gateBefore(entryIn(plain)))
-    return undefined;
+  if (writes.length === 0 || !replyIn(plain).progress || requester.gateBefore(entryIn(plain))) return undefined;
   const [passing, ends]: [Shown[], Shown[]] = [[], []];
   async function watch(point?: Call): Promise<boolean> {
     const execution = await sampler.begin(plain.scenario);

@@ -2,7 +2,7 @@ import type { Attempt, Case } from '../../cases/case.ts';
 import { recordsAttempt } from '../../instruments/effects/attempts.ts';
 import { compare, pairsIn } from '../../instruments/effects/compare.ts';
 import { isRetried, redeliveryOf } from '../../instruments/harness/entry.ts';
-import { callsOf, entryIn } from '../../instruments/harness/sampler.ts';
+import { callsOf, entryIn, replyIn } from '../../instruments/harness/sampler.ts';
 import { type Call, commonTo, isOneOf } from '../../instruments/trace/call.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
 import { type Context, once } from '../attempts/context.ts';
@@ -32,7 +32,7 @@ export const modelOf = once(async (context): Promise<Model> => {
   const { effectOf } = sampler;
   const none = await sampler.reference(scenario, [], 2);
   const twice = await sampler.reference(scenario, [0, 0], 2);
-  const repeat = twice.samples[0]!.replies[0]!;
+  const repeat = replyIn(twice);
   return {
     afterPause: await callsAfterPause(context),
     isRetried: isRetried(entryIn(plain)) || redeliveryOf(entryIn(plain)) === 'declared',

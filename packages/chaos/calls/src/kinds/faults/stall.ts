@@ -3,7 +3,7 @@ import { callSteps, requestStep, type Step } from '../../cases/steps.ts';
 import { isSent } from '../../instruments/effects/roles.ts';
 import type { Reply } from '../../instruments/harness/entry.ts';
 import { isRecordedWrite } from '../../instruments/harness/entry.ts';
-import { callsOf, entryIn } from '../../instruments/harness/sampler.ts';
+import { callsOf, entryIn, firstSampleOf } from '../../instruments/harness/sampler.ts';
 import { sendIntoTrap } from '../../instruments/harness/trapped.ts';
 import { brief, type Call, countOf, hasData } from '../../instruments/trace/call.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
@@ -118,8 +118,8 @@ async function runBeside(context: Context, other: Bystander, holdMs: number) {
 
 /** The jobs of one item may have to keep their order. */
 function changesOneItem({ plain }: Context): boolean {
-  const kinds = plain.samples[0]!.facts.filter((fact) => !isSent(fact) && !fact.isOfQueueLibrary).map(
-    ({ kind }) => kind,
-  );
+  const kinds = firstSampleOf(plain)
+    .facts.filter((fact) => !isSent(fact) && !fact.isOfQueueLibrary)
+    .map(({ kind }) => kind);
   return kinds.includes('changed') && !kinds.includes('added');
 }

@@ -11,6 +11,7 @@ import { blamesCaller, isError } from '../../instruments/effects/status.ts';
 import type { Reply } from '../../instruments/harness/entry.ts';
 import { redeliveryOf } from '../../instruments/harness/entry.ts';
 import type { Execution } from '../../instruments/harness/execution.ts';
+import { firstSampleOf } from '../../instruments/harness/sampler.ts';
 import type { Call } from '../../instruments/trace/call.ts';
 import { isTurn } from '../../instruments/trace/unscheduled.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
@@ -102,7 +103,7 @@ export async function afterSuccess(
   const jobs = model.expected().calls.filter(({ isOfJob, protocol }) => isOfJob && !traitsOf(protocol).usuallyCaches);
   const mayBeJob = (fact: Fact): boolean =>
     isQueued(fact) || (fact.kind === 'added' && jobs.some((call) => isWrittenBy(fact, call)));
-  const usual = plain.samples[0]!.facts.filter(mayBeJob);
+  const usual = firstSampleOf(plain).facts.filter(mayBeJob);
   const isUnfinished = (fact: Fact): boolean =>
     mayBeJob(fact) && !usual.some(({ subject }) => subject === fact.subject);
   const isOptional = context.application.requests.promises?.without?.[point.dependency]?.includes('write') === true;
@@ -199,7 +200,7 @@ async function isHealedByRetry(
   if (storedIn(left).some((line) => line.fact.kind === 'changed' && movesNumber([undefined, line]))) return false;
   if ([...left, ...mismatch.missing].some((line) => grader.isInsistedOn(line))) return false;
   await sendAndRest(context, execution);
-  return execution.replies[0]!.outcome === 'accepted' && grader.matches(whole, (await look(context, execution)).found);
+  return execution.replyTo(0).outcome === 'accepted' && grader.matches(whole, (await look(context, execution)).found);
 }
 
 /** Repeats the request until it is acknowledged, or gets the response of a duplicate with its effect in place. */
@@ -213,8 +214,8 @@ async function retry(
   const expected = model.expected();
   let ofRetry: readonly CaseStep[] = [];
   const violations = await verifier.untilRight(async () => {
-    if (execution.replies[0]!.outcome !== 'accepted') ofRetry = await sendAndRest(context, execution);
-    const reply = execution.replies[0]!;
+    if (execution.replyTo(0).outcome !== 'accepted') ofRetry = await sendAndRest(context, execution);
+    const reply = execution.replyTo(0);
     if (reply.meaning === 'timeout') return [{ rule: 'hang', subject: 'a retry', sender: 'retry' }];
     const { facts, found } = await look(context, execution);
     const { grader } = expected;
@@ -242,7 +243,7 @@ async function retry(
     }
     const evidence = { status: reply.code, ...compared(mismatch) };
     // A lock that expires only delays the retry. A store that is not decoded may hide one.
-    const usual = plain.samples[0]!.facts.filter(isLease);
+    const usual = firstSampleOf(plain).facts.filter(isLease);
     const isLocked = facts.some((fact) => isLease(fact) && !usual.some(({ subject }) => subject === fact.subject));
     const refused = isDone ? undefined : refusedAgain(context, facts);
     if (refused !== undefined) return [{ rule: 'stuck-retry', ...evidence, refused: refused.shape }];

@@ -22,7 +22,7 @@ export interface PairOutline extends Pick<Pair, 'names' | 'held' | 'isVaried' | 
   /** The name of its first entry, which need not be the one under test. The names of cases leave it out. */
   readonly first: string;
   /** The calls of each entry when it runs first. */
-  readonly calls: readonly (readonly Call[])[];
+  readonly calls: readonly [readonly Call[], readonly Call[]];
   /** The calls of each entry when it runs second. */
   readonly callsAsSecond?: readonly (readonly Call[])[];
   /** The second entry needs the reply of the first. */
@@ -117,13 +117,17 @@ export const writtenBy = (calls: readonly Call[]): ReadonlySet<string> =>
 export function holdsIn(pair: PairOutline): readonly Ranked[] {
   const { held: lanes, calls, callsAsSecond, follows, isVaried, isAtLimit, isOfReader, beforeJob } = pair;
   const plain = lanes.flatMap((held) => {
-    const own = calls[held]!;
-    const written = writtenBy(calls[1 - held]!);
+    const own = calls[held];
+    const written = writtenBy(calls[held === 0 ? 1 : 0]);
     // A count in memory may follow that read, and stop the other entry at every later hold.
     const check =
       isAtLimit &&
       callsAsSecond?.[1]?.findLast(({ kind, touches }) => kind === 'read' && touches.some((one) => written.has(one)));
-    const decisive = [...callsBetweenLocks(own, calls[1 - held]!), ...(check ? [check] : []), ...misses(own, written)];
+    const decisive = [
+      ...callsBetweenLocks(own, calls[held === 0 ? 1 : 0]),
+      ...(check ? [check] : []),
+      ...misses(own, written),
+    ];
     const isFirstLock = (point: Call) =>
       isVaried && hasData(point) && point.occurrence === 1 && countOf(point, own) > 1;
     return own
@@ -141,7 +145,7 @@ export function holdsIn(pair: PairOutline): readonly Ranked[] {
   });
   if (beforeJob === undefined) return plain;
   const { second, poll } = beforeJob;
-  const job = calls[0]!.filter(({ isOfJob, isBlocking }) => isOfJob && !isBlocking);
+  const job = calls[0].filter(({ isOfJob, isBlocking }) => isOfJob && !isBlocking);
   const holdOf = (held: 0 | 1, point: Call, rank: number | null) =>
     ({ held, point, rank, briefRank: rank, action: 'hold', isBeforeJob: held === 1, isOfJobsLast: true }) as const;
   return [

@@ -74,7 +74,7 @@ export async function interleave(
   const lanes = new Map<Call, 0 | 1>(trace.slice(0, releasedAt).map((call, at) => [call, at < heldAt ? held : other]));
   for (const call of trace.slice(releasedAt)) {
     const previous = [...lanes.keys()].findLast(({ connection }) => connection === call.connection);
-    const usual = calls[held]!.filter((one) => keyOf(one) === keyOf(call)).length;
+    const usual = calls[held].filter((one) => keyOf(one) === keyOf(call)).length;
     const made = [...lanes].filter(([one, lane]) => lane === held && keyOf(one) === keyOf(call)).length;
     // Both requests run now. A transaction keeps to its request, and otherwise the one that was ahead still is.
     const isOfOther =

@@ -2,10 +2,11 @@ import {
   factOf,
   isStored,
   type LinePair,
+  lineOf,
   type Mismatch,
   mismatchOf,
   pairsIn,
-  pathsThatDiffer,
+  pathsIn,
   storedIn,
 } from '../../instruments/effects/compare.ts';
 import type { Line } from '../../instruments/effects/masks.ts';
@@ -59,9 +60,9 @@ export function overwrittenIn(
 
 /** For each field that differs, or for the whole row: the function that gives its text in an effect. */
 function partsOf(pair: LinePair) {
-  const { name, fact } = (pair[0] ?? pair[1])!;
+  const { name, fact } = lineOf(pair);
   const isWholeRow = pair.includes(undefined) && (fact.kind === 'added' || fact.kind === 'removed');
-  return (isWholeRow ? [undefined] : pathsThatDiffer(...pair)).map(
+  return (isWholeRow ? [undefined] : pathsIn(pair)).map(
     (path) =>
       (lines: readonly Line[]): string =>
         lines

@@ -1,15 +1,24 @@
-import { type Compared, type Effect } from '../../cases/violation.ts';
 import { groupsOf } from '@qflow/core';
-import { compared, minorIn, type SecondSuccess, type Violation, withEffect } from '../../cases/violation.ts';
+import {
+  type Compared,
+  compared,
+  type Effect,
+  minorIn,
+  type SecondSuccess,
+  type Violation,
+  withEffect,
+} from '../../cases/violation.ts';
 import {
   areEqual,
   compare,
   isRead,
   isStored,
   type LinePair,
+  lineOf,
   linesIn,
   type Mismatch,
   pairsIn,
+  pathsIn,
   pathsThatDiffer,
   storedIn,
 } from '../../instruments/effects/compare.ts';
@@ -106,11 +115,15 @@ function overtakenJob(comparison: Comparison, midJob: MidJob | undefined): Judge
     : undefined;
 }
 
-function mixesOrders({ race, expected: { endings }, grader, mismatch, differing }: Comparison, midJob: MidJob): boolean {
+function mixesOrders(
+  { race, expected: { endings }, grader, mismatch, differing }: Comparison,
+  midJob: MidJob,
+): boolean {
   if (storedIn(differing).length === 0) return false;
   // An acknowledged request that has left no trace is lost.
   const losesRequest = endings.some(
-    ({ order, lines }) => order.length === 1 && isAccepted(race, order[0] === 0 ? 1 : 0) && grader.matches(lines, race.lines),
+    ({ order, lines }) =>
+      order.length === 1 && isAccepted(race, order[0] === 0 ? 1 : 0) && grader.matches(lines, race.lines),
   );
   const serial = endings.filter(isSerial).map(({ lines }) => lines);
   return !losesRequest && isSoundMix(mismatch, race.lines, midJob, serial);
@@ -136,7 +149,16 @@ function bothAccepted(comparison: Comparison): Judgement {
 }
 
 /** The state is right under the masks. The responses may still be wrong, and so may times that the masks hide. */
-function soundState({ race, expected, grader, candidates, nearest, mismatch, differing, evidence }: Comparison): Judgement {
+function soundState({
+  race,
+  expected,
+  grader,
+  candidates,
+  nearest,
+  mismatch,
+  differing,
+  evidence,
+}: Comparison): Judgement {
   if (differing.length > 0) return undefined;
   const notes = withEffect(evidence.effect, minorIn(mismatch, nearest.name));
   const violations = [...judgeBodies(race, expected, grader), ...notes];
@@ -144,7 +166,10 @@ function soundState({ race, expected, grader, candidates, nearest, mismatch, dif
   const times = grader.grade([], sameTimesIn(race, matching));
   if (times.extra.length === 0) return violations;
   const effect = { after: 'race', differences: times } as const;
-  return [{ rule: 'no-serial-order', ...compared(times, nearest.name), subject: evidence.subject, effect }, ...violations];
+  return [
+    { rule: 'no-serial-order', ...compared(times, nearest.name), subject: evidence.subject, effect },
+    ...violations,
+  ];
 }
 
 /** The only difference is a mail or a webhook that went out once more. */
@@ -236,7 +261,7 @@ function permits(ending: Ending, race: Ending, index: number, { requests }: Expe
 /** A row weighs more than any read, and a read more than any warning. */
 const distanceOf = (mismatch: Mismatch & Partial<Graded>): number =>
   pairsIn(mismatch).reduce(
-    (sum, pair) => sum + (isRead((pair[0] ?? pair[1])!) ? 1 : 1_000) + pathsThatDiffer(...pair).length,
+    (sum, pair) => sum + (isRead(lineOf(pair)) ? 1 : 1_000) + pathsIn(pair).length,
     (mismatch.minor?.length ?? 0) / 1_000,
   );
 
@@ -254,7 +279,7 @@ function judgeBodies(race: Ending, expected: Expected, grader: Grader): readonly
     if (alone === undefined || !grader.matches(alone.lines, lines)) return false;
     // 201 and 200 for the same body tell how a record came to be, and refuse nobody.
     const differsInBody = pairsIn(compare(responses, race.responses)).some((pair) =>
-      pathsThatDiffer(...pair).some((path) => path !== STATUS),
+      pathsIn(pair).some((path) => path !== STATUS),
     );
     return differsInBody && alone.responses.every(({ text }) => race.responses.some((one) => one.text === text));
   };

@@ -1,3 +1,4 @@
+import type { NonEmpty } from '@qflow/core';
 import type { Pair } from '../../cases/subject.ts';
 import { isWrittenBy } from '../../instruments/effects/roles.ts';
 import type { Gate } from '../../instruments/harness/deferral.ts';
@@ -10,7 +11,7 @@ import { type JobsLast, learnJobsLast } from './jobs-last.ts';
 
 /** The ways in which a pair may end, from runs without a race. */
 export interface Orders extends Omit<Pair, 'first'>, PairOutline {
-  readonly serial: readonly Reference[];
+  readonly serial: NonEmpty<Reference>;
   /** The calls of each entry when it runs second. */
   readonly callsAsSecond: readonly (readonly Call[])[];
   /** Puts the job of the first entry off. */
@@ -45,11 +46,11 @@ export async function learnOrders(context: Sampling, pair: Pair): Promise<Orders
   // Each run of a fork has the same memory and the same rows. So one at a time suffices to show what varies.
   const isRepeatable = context.sandbox?.forks === true;
   const runs = isRepeatable ? 1 : 2;
-  const serial = [await sampler.reference(pair, [0, 1], runs)];
+  const serial: NonEmpty<Reference> = [await sampler.reference(pair, [0, 1], runs)];
   // From one state, and at one server, no order of a request and its duplicate differs from the other.
   const isSymmetric =
     pair.entries[0] === pair.entries[1] && pair.origin.isRewound && context.requester.servers.length === 1;
-  if (isSymmetric) serial.push(await sampler.mirror(serial[0]!));
+  if (isSymmetric) serial.push(await sampler.mirror(serial[0]));
   else if (!follows) serial.push(await sampler.reference(pair, [1, 0], pair.held.includes(1) ? runs : 1));
   const deferred: JobsLast[] = [];
   const undeferred: Call[] = [];
@@ -62,9 +63,9 @@ export async function learnOrders(context: Sampling, pair: Pair): Promise<Orders
     else deferred.push(jobsLast);
   }
   const jobsLast = deferred.find(({ order }) => order[0] === 0);
-  const calls = [callsOf(serial[0]!, 0), callsOf(serial.at(-1)!, 1)];
+  const calls: [readonly Call[], readonly Call[]] = [callsOf(serial[0], 0), callsOf(serial.at(-1)!, 1)];
   // A cancellation writes only before the job.
-  if (follows && jobsLast !== undefined && !calls[1]!.some(({ isDurable }) => isDurable))
+  if (follows && jobsLast !== undefined && !calls[1].some(({ isDurable }) => isDurable))
     calls[1] = callsOf(jobsLast, 1);
   const [ofFirst, ofSecond] = calls.map((own) => [...writtenBy(own)].sort()) as [string[], string[]];
   const partial: Reference[] = [];
@@ -92,7 +93,7 @@ export async function learnOrders(context: Sampling, pair: Pair): Promise<Orders
     follows,
     gate: jobsLast?.gate,
     beforeJob: jobsLast && { second: callsOf(jobsLast, 1), poll: jobsLast.poll },
-    callsAsSecond: [callsOf(serial.at(-1)!, 0), callsOf(serial[0]!, 1)],
+    callsAsSecond: [callsOf(serial.at(-1)!, 0), callsOf(serial[0], 1)],
     isComplete: () => partial.length === due.length,
     async complete() {
       for (const reference of serial) if (reference.samples.length === 1) await sampler.extend(reference, 1);
@@ -113,7 +114,7 @@ export async function learnOrders(context: Sampling, pair: Pair): Promise<Orders
         ofFirst.filter((table) => ofSecond.includes(table)).join(', ') || [...ofFirst, ...ofSecond].sort().join(', '),
       isOfUnpausedJob: ({ fact }) => undeferred.some((call) => isWrittenBy(fact, call)),
     }),
-    recheck: () => sampler.extend(serial[0]!, 1),
+    recheck: () => sampler.extend(serial[0], 1),
     async relearn() {
       for (const reference of [...serial, ...partial]) await sampler.extend(reference, runsToRelearn(reference));
       for (const reference of deferred) await reference.extend();

@@ -4,7 +4,15 @@ import type { Attempt, Case, CaseSpec } from '../../cases/case.ts';
 import type { Violation } from '../../cases/violation.ts';
 import { type Fact, nameOfFact } from '../../instruments/effects/facts.ts';
 import { alone, type Entry } from '../../instruments/harness/entry.ts';
-import { callsOf, entryIn, type Reference, type Sampler } from '../../instruments/harness/sampler.ts';
+import {
+  callsOf,
+  entryIn,
+  firstSampleOf,
+  type Reference,
+  replyIn,
+  type Sampler,
+  traceIn,
+} from '../../instruments/harness/sampler.ts';
 import { brief, type Call, hasData, isOneOf, isSame } from '../../instruments/trace/call.ts';
 import { quotaOfStarts, WHOLE_START } from '../attempts/budget.ts';
 import { type Context, once } from '../attempts/context.ts';
@@ -80,7 +88,7 @@ const observed = once(async (given): Promise<readonly FirstUse[]> => {
   // References on fresh deployments all have the same ids, and a rollback skips some.
   sampler.masks.hideFields(FIELDS_OF_ATTEMPT);
   const write = await compareUses(sampler, entryIn(plain));
-  const tables = signs.tables.length === 0 ? [] : await signs.tablesOf!(write.fresh.samples[0]!.replies[0]!);
+  const tables = signs.tables.length === 0 ? [] : await signs.tablesOf!(replyIn(write.fresh));
   const read = subject.read?.(plain);
   const context: Context = {
     ...given,
@@ -101,8 +109,8 @@ const observed = once(async (given): Promise<readonly FirstUse[]> => {
 async function compareUses(sampler: Sampler, entry: Entry) {
   const fresh = await sampler.reference(alone(entry, entry.origin.fresh!()), [0], 1);
   const usual = await sampler.reference(alone(entry), [0], 2);
-  const trace = fresh.samples[0]!.traces[0]!.filter((call) => hasData(call) && !call.isPoll);
-  const later = usual.samples.flatMap(({ traces }) => traces[0]!);
+  const trace = traceIn(firstSampleOf(fresh)).filter((call) => hasData(call) && !call.isPoll);
+  const later = usual.samples.flatMap((sample) => traceIn(sample));
   const differing = trace.filter((call) => !later.some((one) => isSame(one, call) && resultOf(one) === resultOf(call)));
   const setUp = differing.filter((call) => call.kind !== 'read' || !isOneOf(call, callsOf(usual)));
   return { fresh, usual, trace, differing, setUp };
@@ -115,7 +123,7 @@ async function factsOfEachProcess(
   if (!differing.some(({ isDurable }) => isDurable)) return [];
   await processes.restartAll();
   const { samples } = await sampler.reference(usual.scenario, [0], 1);
-  const known = usual.samples[0]!.facts.map(nameOfFact);
+  const known = firstSampleOf(usual).facts.map(nameOfFact);
   return samples[0]!.facts.filter((fact) => fact.store !== undefined && !known.includes(nameOfFact(fact)));
 }
 

@@ -1,4 +1,5 @@
 import type { Instruments } from '../../instruments/harness/instruments.ts';
+import { firstStartOf, processesOf } from '../../instruments/harness/settings.ts';
 import type { Call } from '../../instruments/trace/call.ts';
 import { unscheduledIn } from '../../instruments/trace/unscheduled.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
@@ -28,8 +29,8 @@ export interface StageEnd {
 
 export function stagesOf(context: Instruments): readonly Stage[] {
   const { cluster } = context.run;
-  const firstStart = cluster.firstStart!;
-  const control = cluster.processes!;
+  const firstStart = firstStartOf(cluster);
+  const control = processesOf(cluster);
   function commandAt(index: number): Stage {
     const name = index === 0 ? 'before' : `before.${index + 1}`;
     let running = new AbortController();
@@ -72,7 +73,7 @@ function secondOf({ run: { cluster }, recorder }: Instruments, first: Stage): St
       let isListening = false;
       const calls = recorder.trace.length;
       const endMs = recorder.nowMs + (cluster.restartsWithinMs ?? 0);
-      ended = cluster.firstStart!.runSecond!(first.name, running.signal, () => (isListening = true)).then(
+      ended = firstStartOf(cluster).runSecond!(first.name, running.signal, () => (isListening = true)).then(
         () => (exit = `${name} exited by itself`),
         (thrown: Error) => (exit = thrown.message),
       );

@@ -1,4 +1,5 @@
 import { groupsOf } from '@qflow/core';
+import { partition, uniq } from 'es-toolkit';
 import type { Change } from '../../instruments/state/stores.ts';
 import { type Call, plainTable } from '../../instruments/trace/call.ts';
 import { isCrossedAt, lockOrdersIn, tableLockedBy, transactionsIn } from '../../instruments/trace/locks.ts';
@@ -42,7 +43,6 @@ export interface Access {
   readonly locks: ReturnType<typeof lockOrdersIn>;
 }
 
-const distinct = (texts: readonly string[]): readonly string[] => [...new Set(texts)];
 const common = (some: readonly string[], others: readonly string[]) =>
   some.filter((one) => others.includes(one)).length;
 
@@ -60,14 +60,14 @@ export function accessOf(exchange: Exchange): Access {
   const { calls: all, touches, footprint } = exchange;
   const calls = all.filter(({ isOfJob, kind }) => !isOfJob && (kind === 'read' || kind === 'write'));
   const changes = dataChangedBy(exchange);
-  const tablesOf = (some: typeof changes) => distinct(some.map(({ table }) => plainTable(table)));
+  const tablesOf = (some: typeof changes) => uniq(some.map(({ table }) => plainTable(table)));
   const cells = changes.flatMap((change) =>
     changedCells(change).map(({ column, step }) => ({
       name: `${plainTable(change.table)}.${column.toLowerCase()}`,
       step,
     })),
   );
-  const changedColumns = distinct(cells.map(({ name }) => name));
+  const changedColumns = uniq(cells.map(({ name }) => name));
 
   const underLock = transactionsIn(all).flatMap((one) =>
     one.filter((_, at) => one.slice(0, at + 1).some(tableLockedBy)),
@@ -88,18 +88,18 @@ export function accessOf(exchange: Exchange): Access {
       writes: call.writes.map(plainTable).filter((table) => tablesOf(changes).includes(table)),
     })),
     touched: touches.map(plainTable),
-    read: distinct(calls.flatMap((call) => (call.kind === 'read' ? call.touches.map(plainTable) : []))),
-    checked: distinct(
+    read: uniq(calls.flatMap((call) => (call.kind === 'read' ? call.touches.map(plainTable) : []))),
+    checked: uniq(
       calls.flatMap((call, at) => (at < lastWrite && isFreeRead(call) ? call.touches.map(plainTable) : [])),
     ),
     added: tablesOf(changes.filter(({ before }) => before === undefined)),
     removed: tablesOf(changes.filter(({ after }) => after === undefined)),
     changed: tablesOf(changes.filter(({ before }) => before !== undefined)),
     written: tablesOf(changes),
-    needed: distinct(footprint?.written.flatMap(({ parents }) => parents.map(({ table }) => table)) ?? []),
+    needed: uniq(footprint?.written.flatMap(({ parents }) => parents.map(({ table }) => table)) ?? []),
     changedColumns,
-    countedColumns: distinct(cells.flatMap(({ name, step }) => (Math.abs(step) === 1 ? name : []))),
-    rewrittenColumns: distinct(rewritten).filter((column) => !changedColumns.includes(column)),
+    countedColumns: uniq(cells.flatMap(({ name, step }) => (Math.abs(step) === 1 ? name : []))),
+    rewrittenColumns: uniq(rewritten).filter((column) => !changedColumns.includes(column)),
     locks: lockOrdersIn(all),
   };
 }
@@ -164,10 +164,8 @@ export function ranked<One extends { readonly conflict: Conflict }>(
   const sorted = all.toSorted(
     (one, other) => rankOf(one) - rankOf(other) || other.conflict.weight - one.conflict.weight,
   );
-  const [likely, others] = [true, false].map((wanted) =>
-    sorted.filter(({ conflict }) => isLikely(conflict) === wanted),
-  );
-  const firsts = groupsOf(likely!, endpointOf).map(([first]) => first!);
-  const rest = likely!.filter((one) => !firsts.includes(one));
-  return [...inTurns(firsts, ({ conflict }) => conflict.reason), ...inTurns([...rest, ...others!], endpointOf)];
+  const [likely, others] = partition(sorted, ({ conflict }) => isLikely(conflict));
+  const firsts = groupsOf(likely, endpointOf).map(([first]) => first!);
+  const rest = likely.filter((one) => !firsts.includes(one));
+  return [...inTurns(firsts, ({ conflict }) => conflict.reason), ...inTurns([...rest, ...others], endpointOf)];
 }

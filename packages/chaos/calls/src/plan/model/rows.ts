@@ -1,4 +1,5 @@
 import { groupsOf } from '@qflow/core';
+import { getOrInsert } from '../../instruments/get-or-insert.ts';
 import { jsonIn } from '../../instruments/http/message.ts';
 import type { ForeignKey, Table } from '../../instruments/state/stores.ts';
 import { plainTable } from '../../instruments/trace/call.ts';
@@ -72,8 +73,7 @@ export class Rows {
   /** Each cell of a table that has this text. Addresses are often stored in lower case. */
   holding(table: string, text: string): readonly Found[] {
     const id = `${table} ${text}`;
-    if (!this.#found.has(id)) this.#found.set(id, this.#search(table, text));
-    return this.#found.get(id)!;
+    return getOrInsert(this.#found, id, () => this.#search(table, text));
   }
 
   #search(table: string, text: string): readonly Found[] {
@@ -122,7 +122,6 @@ export class Rows {
 
   #rowOf(table: string, key: string, json: string): Row {
     const id = `${table} ${key}`;
-    if (!this.#parsed.has(id)) this.#parsed.set(id, { table, key, cells: cellsOf(json) });
-    return this.#parsed.get(id)!;
+    return getOrInsert(this.#parsed, id, () => ({ table, key, cells: cellsOf(json) }));
   }
 }

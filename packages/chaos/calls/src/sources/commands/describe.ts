@@ -1,6 +1,7 @@
 import type { Instruments } from '../../instruments/harness/instruments.ts';
 import { kindsOfCommands } from '../../kinds/commands.ts';
 import { outlineOf, type Suite } from '../../kinds/kind.ts';
+import type { PairOutline } from '../../kinds/races/holds.ts';
 import { describeForecast, type Forecast, forecastOf } from '../../plan/forecast.ts';
 import { explain, untestedReasonOf } from '../../plan/model/untested.ts';
 import type { Planner } from '../../plan/planner.ts';
@@ -19,9 +20,11 @@ export async function describeCommands(
     if (isSkipped(instruments, command)) return without('skipped');
     const { best, partners } = await findWork(instruments, command, moments);
     const first = best.entry.name;
-    const pairs = [
+    const pairs: PairOutline[] = [
       { ...pairWithItself(best), first, calls: [best.calls, best.calls] },
-      ...partners.map((one) => ({ ...pairWithRequest(one), first, calls: [one.calls, one.moment.next!.calls] })),
+      ...partners.map(
+        (one): PairOutline => ({ ...pairWithRequest(one), first, calls: [one.calls, one.moment.next!.calls] }),
+      ),
     ];
     const outline = { ...outlineOf(instruments.application, first, best.calls), pairs };
     const forecast = forecastOf(planner, suites, [outline], { requestsMs: best.tookMs }, kindsOfCommands);

@@ -2,6 +2,7 @@ import { checkpointOrigin } from '../../engine/origins/checkpoint.ts';
 import { Replayer } from '../../engine/replay/replayer.ts';
 import type { Entry, Origin } from '../../instruments/harness/entry.ts';
 import type { Instruments } from '../../instruments/harness/instruments.ts';
+import { trafficSettingsOf } from '../../instruments/harness/settings.ts';
 import type { Checkpoint, Timeline } from '../../instruments/rewind/timeline.ts';
 import { entriesOf } from '../operations/entries.ts';
 import type { Recording } from '../traffic/recording.ts';
@@ -10,7 +11,7 @@ import type { Moment } from './search.ts';
 /** The state before each recorded write, and the last one. It must come before the first rewind. */
 export async function momentsOfTraffic(
   recording: Recording,
-  restarts = recording.instruments.application.requests.traffic!.restartOnRewind,
+  restarts = trafficSettingsOf(recording.instruments.application).restartOnRewind,
 ): Promise<readonly Moment[]> {
   const { instruments, timeline, traffic, paths } = recording;
   if (instruments.commands.names.length === 0) return [];

@@ -4,6 +4,7 @@ import { type Application, holesIn, type ItemOperation, leavesOf, operationNamed
 import type { ItemEntry } from '../../engine/entries/operation.ts';
 import { detectRedelivery, routeOf } from '../../engine/entries/webhooks.ts';
 import { type Item, itemOrigin } from '../../engine/origins/item.ts';
+import { getOrInsert } from '../../instruments/get-or-insert.ts';
 import type { Entry } from '../../instruments/harness/entry.ts';
 import type { Instruments } from '../../instruments/harness/instruments.ts';
 import { partsOf, withSwapped } from '../../kinds/races/varied-text.ts';
@@ -41,8 +42,7 @@ export function entriesOf(instruments: Instruments): readonly Written[] {
       invoke: (item: Item, lane) => item.send(lane),
     };
   }
-  const named = (name: string): Written =>
-    made.get(name) ?? made.set(name, make(operationNamed(application, name)!)).get(name)!;
+  const named = (name: string): Written => getOrInsert(made, name, () => make(operationNamed(application, name)!));
   return application.operations.map(({ name }) => named(name));
 }
 

@@ -4,6 +4,7 @@ import type { Application } from '@qflow/systems';
 import { listUnknownWebhooks } from '../../engine/entries/webhooks.ts';
 import type { Instruments } from '../../instruments/harness/instruments.ts';
 import { asAdvice } from '../../instruments/harness/internal-error.ts';
+import { testsOf } from '../../instruments/harness/settings.ts';
 import { Since } from '../../instruments/harness/since.ts';
 import { MOST_CROSS_TEST_PAIRS } from '../../plan/cross-test-pairs.ts';
 import { affectedAmong, Filter } from '../../plan/filter.ts';
@@ -139,7 +140,7 @@ async function observe(
     filter,
     names,
     isPartial,
-    skip: application.hosting.tests!.skip,
+    skip: testsOf(application).skip,
     hasRaces: selection.suites.includes('races'),
     baseline: run.baseline,
   });
@@ -175,7 +176,7 @@ const leftOutFor = (tests: readonly string[]) => ({
 
 /** A misspelt name would leave its function untested without a word. */
 function listUnknownEntries({ application, run, log }: Instruments, endpoints: readonly string[]): void {
-  for (const pattern of application.hosting.tests!.entries) {
+  for (const pattern of testsOf(application).entries) {
     if (endpoints.some((name) => namesFunction(pattern, name))) continue;
     const what = `the entry "${pattern}"`;
     const why = 'no code of the tests calls a function of that name itself';
@@ -201,7 +202,7 @@ function listCrossTestPairs({ log }: Instruments, { planned, schedule }: TestWor
 
 /** A guess comes and goes with the tests, so a baseline file cannot insist on one. */
 const wasGuessed = ({ application }: Instruments, endpoint: string): boolean =>
-  endpoint.startsWith('function ') && !application.hosting.tests!.entries.some((one) => namesFunction(one, endpoint));
+  endpoint.startsWith('function ') && !testsOf(application).entries.some((one) => namesFunction(one, endpoint));
 
 /** Records all that the cases have not reached. @throws Error where no request has called a store */
 function conclude(instruments: Instruments, { observed, work }: Stages, selection: Selection): void {

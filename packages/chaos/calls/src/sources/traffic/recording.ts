@@ -2,6 +2,7 @@ import { KnownTraffic } from '@qflow/core';
 import { listUnknownWebhooks, routeOf } from '../../engine/entries/webhooks.ts';
 import type { Replayable } from '../../engine/replay/replayable.ts';
 import { type Instruments, openStores } from '../../instruments/harness/instruments.ts';
+import { trafficSettingsOf } from '../../instruments/harness/settings.ts';
 import type { Since } from '../../instruments/harness/since.ts';
 import { Timeline } from '../../instruments/rewind/timeline.ts';
 import { trafficOf } from '../../instruments/state/dependencies.ts';
@@ -71,7 +72,7 @@ export async function withRecording<Result>(
     const names = [...new Set(exchanges.map(({ endpoint }) => endpoint))];
     const known = run.baseline && new KnownTraffic(run.baseline, names, isTimed(selection));
     const only = typeof run.selection === 'object' ? run.selection.only : undefined;
-    const { skip } = application.requests.traffic!;
+    const { skip } = trafficSettingsOf(application);
     const choice = { known, only };
     const paths = new Paths(traffic, effects, samplesOfTraffic(choice), skip);
     const endpointOf = ({ name, exchanges }: Endpoint) => ({ name, requests: exchanges.length });

@@ -13,7 +13,7 @@ const HALF = 4;
 export const samplesOfTraffic = ({ known, only }: Choice): Samples => ({
   isNeeded: () => false,
   choose(writes, id, isAlone) {
-    const { endpoint } = writes[0]!;
+    const { endpoint } = writes[0];
     const name = isAlone ? endpoint : nameOfPath(endpoint, id);
     const wanted = known?.testedPath(endpoint, id)?.request ?? '';
     const candidates = writes.slice(0, only || wanted ? undefined : 1).map((sample, place) => {

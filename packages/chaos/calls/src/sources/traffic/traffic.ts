@@ -10,6 +10,7 @@ import { Schedule } from '../../engine/schedule.ts';
 import { abilitiesOfServer, type Source } from '../../engine/source.ts';
 import { titleOfCommand } from '../../instruments/harness/commands.ts';
 import { type Instruments, observing } from '../../instruments/harness/instruments.ts';
+import { trafficSettingsOf } from '../../instruments/harness/settings.ts';
 import { Since } from '../../instruments/harness/since.ts';
 import { matchesEndpoint } from '../../instruments/http/routes.ts';
 import { brief, isAmong } from '../../instruments/trace/call.ts';
@@ -190,7 +191,7 @@ class TrafficSource implements Source {
       const { title = '' } = this.#pathOf(timer) ?? {};
       if (coverage.outcomeOf(title) === 'untested')
         log.leaveOut(
-          `the faults of the timer of "${brief(timer.calls[0]!)}"`,
+          `the faults of the timer of "${brief(timer.calls[0])}"`,
           `they run with ${title}, which is untested`,
         );
     }
@@ -262,7 +263,7 @@ class TrafficSource implements Source {
     const { instruments, known, isWhole } = this.#recording;
     const { log, application, commands } = instruments;
     if (this.#stages.filter.only !== undefined || this.#selection.patterns !== undefined) return;
-    const { skip } = application.requests.traffic!;
+    const { skip } = trafficSettingsOf(application);
     for (const gone of known?.gone(isWhole) ?? [])
       if (!matchesEndpoint(skip, gone.name) && !commands.names.map(titleOfCommand).includes(gone.name))
         log.record(caseEvents.endpoint, gone);

@@ -1,4 +1,4 @@
-import { groupsOf } from '@qflow/core';
+import { groupsOf, type NonEmpty } from '@qflow/core';
 import type { Observation } from '../observation.ts';
 
 /** The last pause plans of a round are offered to every worker, so many for each. The first to come takes one, so all end together. */
@@ -9,11 +9,11 @@ export interface PausePlan {
   /** The test to run. */
   readonly carrier: string | undefined;
   /** In their order. */
-  readonly stops: readonly Observation[];
+  readonly stops: NonEmpty<Observation>;
 }
 
-export const pausePlanOf = (stops: readonly Observation[]): PausePlan => {
-  const sorted = [...new Set(stops)].sort((one, other) => one.order - other.order);
+export const pausePlanOf = (stops: NonEmpty<Observation>): PausePlan => {
+  const sorted = [...new Set(stops)].sort((one, other) => one.order - other.order) as NonEmpty<Observation>;
   return { carrier: sorted.at(-1)!.carrier, stops: sorted };
 };
 
@@ -26,7 +26,7 @@ export function deal(
   workers: number,
   takesLong: boolean,
 ): readonly (readonly PausePlan[])[] {
-  const sorted = pausePlans.toSorted((one, other) => one.stops[0]!.order - other.stops[0]!.order);
+  const sorted = pausePlans.toSorted((one, other) => one.stops[0].order - other.stops[0].order);
   const offered = takesLong ? sorted.slice(-OFFERED_TO_ALL * workers) : [];
   const dealt = sorted.filter((pausePlan) => !offered.includes(pausePlan));
   const shares = Array.from({ length: workers }, () => [...offered]);

@@ -169,7 +169,7 @@ export class Rounds {
           this.useOneWorker('some tests pass alone, and fail beside another worker');
         continue;
       }
-      const roundWorker = candidates.find((one) => !one.hasPausedBefore(pausePlan.stops[0]!));
+      const roundWorker = candidates.find((one) => !one.hasPausedBefore(pausePlan.stops[0]));
       // A new process takes the place of one that pauses may have damaged.
       if (roundWorker === undefined) {
         hasDisturbed = true;

@@ -1,4 +1,4 @@
-import { groupsOf } from '@qflow/core';
+import { groupsOf, type NonEmpty } from '@qflow/core';
 import type { Subject } from '../../../cases/subject.ts';
 import { Schedule } from '../../../engine/schedule.ts';
 import type { Instruments } from '../../../instruments/harness/instruments.ts';
@@ -178,7 +178,7 @@ export class TestWork implements Work {
   }
 
   /** Its pairs start from the checkpoints before their first requests. An earlier webhook is delivered again after it. */
-  #stopsOf({ sample, at, pairings, hasOwnCases }: Job): readonly Observation[] {
+  #stopsOf({ sample, at, pairings, hasOwnCases }: Job): NonEmpty<Observation> {
     const observationOf = ({ key }: Exchange): Observation => this.#requests.at(key!)!;
     const last = observationOf(at);
     const earlier = [...this.#replayLog.replays.values()]

@@ -1,5 +1,5 @@
 import type { KnownTraffic } from '@qflow/core';
-import { groupsOf } from '@qflow/core';
+import { groupsOf, type NonEmpty } from '@qflow/core';
 import { digestOf } from '../../../cases/case-id.ts';
 import { mayConflictInTest, writesTableOf } from '../../../plan/conflicts/tables.ts';
 import { MOST_TRIES } from '../../../plan/jobs.ts';
@@ -17,7 +17,7 @@ const MOST_REPLAYS = { byWrites: 24, inAll: 6 };
 const TESTS_OF_PAIR = 2;
 
 /** Requests to one endpoint with the same outcome, that write to the same tables. The first is preferred. */
-export type Group = readonly Observation[];
+export type Group = NonEmpty<Observation>;
 
 const compare = (one: string, other: string): number => Number(one > other) - Number(one < other);
 
@@ -41,7 +41,7 @@ export const groupsIn = (observations: readonly Observation[]): readonly Group[]
 
 /** The tests that a baseline file has for the paths of this group. Two requests of one path may differ in what a race shows. */
 export function knownIn(group: Group, known: KnownTraffic | undefined): readonly Observation[] {
-  const wanted = known?.testedPaths(group[0]!.endpoint).map(({ request }) => request) ?? [];
+  const wanted = known?.testedPaths(group[0].endpoint).map(({ request }) => request) ?? [];
   if (wanted.length === 0) return [];
   return groupsOf(
     group.filter(({ test }) => wanted.includes(digestOf(test))),
@@ -60,7 +60,7 @@ export function chooseReplays(group: Group, needsMore: boolean): readonly Observ
       seen.add(traitOf(one));
     }
   }
-  const [{ isRead, statements }] = group as [Observation];
+  const [{ isRead, statements }] = group;
   if (isRead && statements.summary === '') return [...chosen];
   addOneOfEach((one) => one.statements.digestOfWrites, MOST_REPLAYS.byWrites);
   addOneOfEach((one) => `${one.statements.digestOfWrites} ${one.fields}`, MOST_REPLAYS.inAll);

@@ -1,4 +1,4 @@
-import { groupsOf, type KnownCoverage, KnownTraffic } from '@qflow/core';
+import { groupsOf, type KnownCoverage, KnownTraffic, type NonEmpty } from '@qflow/core';
 import { digestOf } from '../../../cases/case-id.ts';
 import { matchesEndpoint } from '../../../instruments/http/routes.ts';
 import type { ForeignKey } from '../../../instruments/state/stores.ts';
@@ -65,16 +65,15 @@ export class TestRequests {
     const sendable = observations.filter(({ endpoint }) => !this.isSkipped(endpoint));
     const wants = (endpoint: string): boolean => filter.wants(endpoint);
     this.#groups = groupsIn(sendable);
-    const wanted = this.#groups.filter(([first]) => wants(first!.endpoint));
+    const wanted = this.#groups.filter(([first]) => wants(first.endpoint));
     const partners = this.#groups.filter(
-      ([first]) =>
-        hasRaces && !wants(first!.endpoint) && wanted.some(([other]) => mayConflictAcrossTests(first!, other!)),
+      ([first]) => hasRaces && !wants(first.endpoint) && wanted.some(([other]) => mayConflictAcrossTests(first, other)),
     );
     this.#limits = hasRaces ? replaysForLimits(sendable).filter(({ endpoint }) => wants(endpoint)) : [];
     this.#replays = new Set([
       ...this.#limits,
       ...wanted.flatMap((group) => [...chooseReplays(group, false), ...knownIn(group, this.known)]),
-      ...partners.flatMap((group) => [group[0]!, ...knownIn(group, this.known)]),
+      ...partners.flatMap((group) => [group[0], ...knownIn(group, this.known)]),
       ...(hasRaces ? replaysForPairs(sendable, wants) : []),
     ]);
   }
@@ -121,7 +120,7 @@ export class TestRequests {
   countUnplanned({ replays, untestedReasons }: ReplayLog): number {
     const isOpen = ({ key }: Observation): boolean => !replays.has(key) && !untestedReasons.has(key);
     return this.#groups.filter((group) => {
-      const { endpoint, statements } = group[0]!;
+      const { endpoint, statements } = group[0];
       const isDue = this.#choice.filter.causeFor(endpoint, endpoint, false) === 'cut-short';
       return isDue && statements.summary !== '' && group.every(isOpen);
     }).length;
@@ -199,10 +198,10 @@ export class TestRequests {
     return {
       isNeeded: () => only !== undefined,
       choose: (writes, id) => {
-        const { endpoint } = writes[0]!;
+        const { endpoint } = writes[0];
         // Two requests of one path may differ in what a race shows. So the test of the baseline file wins.
         const wanted = this.known?.testedPath(endpoint, id)?.request;
-        const sample = writes.find(({ test }) => digestOf(test!) === wanted) ?? writes[0]!;
+        const sample = writes.find(({ test }) => digestOf(test!) === wanted) ?? writes[0];
         const name = nameOfPath(endpoint, id);
         return { sample, request: digestOf(sample.test!), name, title: name };
       },
@@ -228,12 +227,12 @@ export class TestRequests {
 
   /** @param all the requests to one endpoint */
   #untestableIn(
-    all: readonly Observation[],
+    all: NonEmpty<Observation>,
     replayLog: ReplayLog,
     traffic: Traffic,
     paths: Paths,
   ): readonly Untestable[] {
-    const { endpoint: name } = all[0]!;
+    const { endpoint: name } = all[0];
     const isSkipped = this.isSkipped(name);
     const untestedReasonOf = ({ key, untestedReason }: Observation): UntestedReason | undefined =>
       untestedReason ?? replayLog.untestedReasons.get(key) ?? replayLog.replays.get(key)?.untestedReason;
@@ -253,7 +252,7 @@ export class TestRequests {
       const isWithout = (group: Group): boolean =>
         !group.some(({ key }) => replayLog.replays.get(key)?.effect !== undefined);
       return this.#groups
-        .filter((group) => counted.includes(group[0]!) && group[0]!.statements.summary !== '' && isWithout(group))
+        .filter((group) => counted.includes(group[0]) && group[0].statements.summary !== '' && isWithout(group))
         .flatMap((group): Untestable | [] => {
           const first = group.find(untestedReasonOf);
           if (first === undefined) return [];

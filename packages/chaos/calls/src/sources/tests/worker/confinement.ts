@@ -5,6 +5,7 @@
  * are the guard. They cannot see native code or a program such as curl, so Landlock then closes the ports that such code might dial.
  * With neither, the cases stop if the plain run has shown a connection that no adapter sees.
  */
+
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { existsSync, statSync } from 'node:fs';
@@ -14,6 +15,7 @@ import type { SandboxRequest } from '@qflow/core';
 import { socketTable } from '@qflow/host';
 import { runProgram } from '@qflow/host/programs';
 import type { Instruments } from '../../../instruments/harness/instruments.ts';
+import { testsOf } from '../../../instruments/harness/settings.ts';
 import { isAmongContainers, type Outreach, PORTS_OF_SERVERS, portOf } from './outreach.ts';
 import { describeUnguarded } from './wording.ts';
 
@@ -87,7 +89,7 @@ async function portsOfOthers(
   { dialled, unseen }: Outreach,
 ): Promise<ReadonlySet<number>> {
   const listed = (await socketTable('tcp')).flatMap(({ local, isListening }) => (isListening ? local.port : []));
-  const own = application.hosting.tests!.portsOf(run.cluster);
+  const own = testsOf(application).portsOf(run.cluster);
   const tried = [...dialled, ...unseen.keys()]
     .filter(isLocal)
     .map(portOf)

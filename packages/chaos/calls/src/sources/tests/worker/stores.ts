@@ -1,6 +1,7 @@
 import type { OwnStore, StoreProtocol } from '@qflow/adapters';
 import { type Cluster, messageOf } from '@qflow/core';
 import { type Application, saveInbox } from '@qflow/systems';
+import { testsOf } from '../../../instruments/harness/settings.ts';
 import { storesOf } from '../../../instruments/rewind/stores.ts';
 import { type Checkpoint, Timeline } from '../../../instruments/rewind/timeline.ts';
 import { storeUrlOf } from '../../../instruments/state/dependencies.ts';
@@ -15,7 +16,7 @@ export async function ownStoresOf(application: Application, cluster: Cluster) {
   const addresses = await Promise.all(
     proved.map(async ({ name, protocol }): Promise<OwnStore> => {
       const { port, username: user } = await storeUrlOf(name, application, cluster);
-      const proxiedPort = Number(application.hosting.tests!.filled(`{${name}.port}`, cluster));
+      const proxiedPort = Number(testsOf(application).filled(`{${name}.port}`, cluster));
       return { name, protocol: protocol as StoreProtocol, proxiedPort, directPort: Number(port), user };
     }),
   );

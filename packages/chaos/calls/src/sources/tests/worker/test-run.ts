@@ -1,5 +1,6 @@
 import { findDatabaseSwitch, HEADERS, type Route } from '@qflow/adapters';
 import type { ProgramExit } from '@qflow/core';
+import { testsOf } from '../../../instruments/harness/settings.ts';
 import { endToEnd } from '../../../instruments/http/upstream.ts';
 import { EndpointNames, isQuery, operationIn } from '../../../plan/model/endpoint-names.ts';
 import { type Invocation, lacksResponse, overHttp } from '../../../plan/model/invocation.ts';
@@ -168,7 +169,7 @@ export class TestRun {
   }
 
   get #idleMs(): number {
-    const { idleTimeout } = this.#server.instruments.application.hosting.tests!;
+    const { idleTimeout } = testsOf(this.#server.instruments.application);
     if (idleTimeout !== undefined) return idleTimeout;
     const { count, lastAtMs } = this.#retries;
     if (count >= RETRIES.least && performance.now() - lastAtMs < RETRIES.lastWithinMs) return RETRIES.idleMs;
@@ -280,7 +281,7 @@ export class TestRun {
       [HEADERS.token]: this.#token,
       [HEADERS.context]: String(context),
     };
-    const { entries } = this.#server.instruments.application.hosting.tests!;
+    const { entries } = testsOf(this.#server.instruments.application);
     const isGuessed = call?.kind === 'function' && !entries.some((one) => namesFunction(one, call.name));
     const invocation = { ...overHttp({ method, url, headers, body }), ...call, isGuessed, mayBeStandIn };
     const test = this.#running?.test ?? group;

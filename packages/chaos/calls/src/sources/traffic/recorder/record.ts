@@ -1,6 +1,7 @@
 import type { Json } from '@qflow/checkers';
 import { type CaseRun, caseEvents, type ProgramExit, serversOf } from '@qflow/core';
 import type { Application } from '@qflow/systems';
+import { trafficSettingsOf } from '../../../instruments/harness/settings.ts';
 import type { OnRequest } from '../../../instruments/http/message.ts';
 import { upstreamOf } from '../../../instruments/http/replay.ts';
 import { documentedWrites, loadRoutes, matchesEndpoint } from '../../../instruments/http/routes.ts';
@@ -75,7 +76,7 @@ export class TrafficRecorder {
   }
 
   get #traffic() {
-    const traffic = this.#application.requests.traffic!;
+    const traffic = trafficSettingsOf(this.#application);
     return { ...traffic, idleTimeout: traffic.idleTimeout ?? IDLE_MS };
   }
 

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import type { CaseRun, ProgramExit } from '@qflow/core';
 import { type Application, withAddresses } from '@qflow/systems';
+import { trafficSettingsOf } from '../../../instruments/harness/settings.ts';
 
 /** The longest delay that a timer takes. The recording ends a command that has gone silent. */
 export const UNBOUNDED_MS = 2 ** 31 - 1;
@@ -18,7 +19,7 @@ export async function runCommands(
   if (cluster.commands === undefined)
     throw new Error('this run has no directory for results, so it starts no commands');
   const fill = (text: string) => withAddresses(text, application, cluster, url);
-  const variables = Object.entries(application.requests.traffic!.env);
+  const variables = Object.entries(trafficSettingsOf(application).env);
   const environment = Object.fromEntries(
     await Promise.all(variables.map(async ([name, text]) => [name, await fill(text)])),
   );
