@@ -3,7 +3,7 @@ import { calls } from '../testing/shorthand.ts';
 import { charge, simulate } from '../testing/simulate.ts';
 import { identitiesOf, nameOfCall } from './case-id.ts';
 
-// Users have stored such ids since 0.3.0. A failure here is a broken promise, and no reason to renew the values.
+// Users store such ids. A failure here is a broken promise, and no reason to renew the values.
 
 const idsOf = (...shapes: string[]) =>
   identitiesOf(calls(...shapes).map((point) => ({ call: nameOfCall(point), fault: 'with another spend' }))).map(

@@ -35,14 +35,14 @@ import type { Source } from './source.ts';
 export const runSource = (instruments: Instruments, source: Source, suites: readonly Suite[]): Promise<void> =>
   new Engine(instruments, source, suites).run();
 
-interface Plan {
+interface SubjectCases {
   readonly context: Context;
   readonly cases: readonly Selected[];
   /** They wait for the last entry. */
   readonly kills: readonly Selected[];
 }
 
-type Tested = Plan & Tried;
+type Tested = SubjectCases & Tried;
 
 const NOT_REPLAYED =
   'it does not replay any more, as where a restart has ended a login in memory; "restarts: false" cuts the connections instead';
@@ -124,7 +124,7 @@ class Engine {
   async #finish(tested: readonly Tested[]): Promise<void> {
     if (tested.length === 0) return;
     await this.#findLateWrites(tested);
-    const plans: Plan[] = [];
+    const plans: SubjectCases[] = [];
     for (const one of tested) plans.push(await this.#runForSlowTimer(one));
     const open = new Set(plans);
     if (!this.#isOver && plans.some(({ kills }) => kills.length > 0)) {
@@ -159,7 +159,7 @@ class Engine {
     );
   }
 
-  async #plan(subject: Subject): Promise<Plan> {
+  async #plan(subject: Subject): Promise<SubjectCases> {
     const contexts: Context[] = [];
     const all = [];
     for await (const context of profile(this.#instruments, this.#source, subject)) {
@@ -204,7 +204,7 @@ class Engine {
   }
 
   /** A timer that is found only now may give the entry a job, so all is learnt anew. */
-  async #planForSlowTimer({ context }: Plan): Promise<Plan | undefined> {
+  async #planForSlowTimer({ context }: SubjectCases): Promise<SubjectCases | undefined> {
     const { recorder, requester, budget, plain, subject } = context;
     const { length } = recorder.timers;
     if (!budget.awaitsSlowTimers || this.#hasListenedAgain || this.#runner.hasRunOnlyCase) return undefined;
@@ -214,7 +214,7 @@ class Engine {
     return this.#plan(subject);
   }
 
-  async #runForSlowTimer(done: Plan): Promise<Plan> {
+  async #runForSlowTimer(done: SubjectCases): Promise<SubjectCases> {
     const { requester, budget, plain } = done.context;
     if (!budget.awaitsSlowTimers) return done;
     const countJobs = async () => (await requester.profileOf(entryIn(plain))).jobs.length;
@@ -249,14 +249,14 @@ class Engine {
   /** @param open loses each entry that can have no further case @param isOptional no obstacle changes a verdict */
   async #runLate(
     noun: string,
-    open: Set<Plan>,
-    casesFor: (plan: Plan) => Promise<readonly Selected[]>,
+    open: Set<SubjectCases>,
+    casesFor: (plan: SubjectCases) => Promise<readonly Selected[]>,
     isOptional = false,
   ) {
     const { coverage, deadline } = this.#source;
     const { run, log } = this.#instruments;
     const all = [...open];
-    const leaveOut = (whose: string, why: string, plans: readonly Plan[]) =>
+    const leaveOut = (whose: string, why: string, plans: readonly SubjectCases[]) =>
       log.leaveOut(`${noun} of ${whose}, and the kinds of case after them`, why, {
         entries: plans.map(({ context }) => context.subject.name),
       });

@@ -6,7 +6,7 @@ import type { Instruments } from '../instruments/harness/instruments.ts';
 import { type Job, jobsOf, type Past } from '../plan/jobs.ts';
 import type { Write } from '../plan/model/exchange.ts';
 import type { explain } from '../plan/model/untested.ts';
-import type { Plan, Row } from '../plan/plan.ts';
+import type { Plan, PlanRow } from '../plan/plan.ts';
 import { isTimed, type Selection, timeLimitOf } from '../plan/selection.ts';
 import { Coverage } from './coverage.ts';
 import { Deadline } from './deadline.ts';
@@ -38,7 +38,7 @@ export class Schedule {
   readonly #pairings = new Set<string>();
   /** The titles of the paths whose faults have begun, in a pass of their own. */
   readonly #faulted = new Set<string>();
-  readonly #rows = new Map<string, Row>();
+  readonly #rows = new Map<string, PlanRow>();
   #pass: Pass | undefined;
 
   constructor(instruments: Instruments, options: Options) {
@@ -72,7 +72,7 @@ export class Schedule {
   }
 
   /** Puts the rows of a plan into the result. A later plan adds its new ones, and removes the due paths that it lacks. */
-  list(rows: readonly Row[]): void {
+  list(rows: readonly PlanRow[]): void {
     const { coverage } = this;
     const titles = new Set(rows.map(({ title }) => title));
     for (const title of coverage.open)

@@ -26,7 +26,12 @@ export interface Located {
   sources?: Promise<Sources>;
 }
 
-/** Finds the code behind a call: it fails the call once, and reads the stack that an adapter writes, or else the application's log. */
+/**
+ * Finds the code behind a call. A proxy sees only `select … from cards`, and not the line that has sent it.
+ *
+ * So the locator sends the request once more, and fails that one call. The error has a stack, which an adapter writes down, or which
+ * the application logs. The project's innermost frame in it is the line, unless all calls pass through that frame.
+ */
 export class Locator {
   readonly #context: Context;
   readonly #startNs: number;

@@ -11,7 +11,7 @@ import type { Path } from './paths.ts';
 // work that is still due. `model/` describes requests and their rows, in the same way for every source.
 
 /** A line of the result, before any case. */
-export interface Row {
+export interface PlanRow {
   readonly title: string;
   readonly planned: Planned;
   readonly cause: ReturnType<Filter['causeFor']>;
@@ -20,19 +20,19 @@ export interface Row {
 }
 
 export interface Plan extends Partners {
-  readonly rows: readonly Row[];
+  readonly rows: readonly PlanRow[];
   /** The paths that get their own cases, in their order. */
   readonly paths: readonly Path[];
 }
 
 /** Chooses the paths to test, the request that stands for each, and their partners. Pure, and the same for every source. */
 export function planOf(observed: Observed, filter: Filter): Plan {
-  const ofPaths = observed.paths.all.map((path): Row => {
+  const ofPaths = observed.paths.all.map((path): PlanRow => {
     const { title, sample } = path;
     const cause = filter.causeFor(title, sample.endpoint, observed.paths.isSkipped(sample));
     return { title, planned: observed.plannedOf(path), cause, path };
   });
-  const others = observed.untestable.map(({ title, planned, isSkipped, untestedReason }): Row => {
+  const others = observed.untestable.map(({ title, planned, isSkipped, untestedReason }): PlanRow => {
     return { title, planned, cause: filter.causeFor(title, planned.endpoint.name, isSkipped), untestedReason };
   });
   const paths = ofPaths.flatMap(({ cause, path }) => (cause === 'cut-short' ? path! : []));

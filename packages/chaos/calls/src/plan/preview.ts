@@ -3,7 +3,7 @@ import { describeForecast, type Forecast, sumOf } from './forecast.ts';
 import { type Job, jobsOf } from './jobs.ts';
 import type { UntestedReason } from './model/untested.ts';
 import type { Observed } from './observed.ts';
-import type { Plan, Row } from './plan.ts';
+import type { Plan, PlanRow } from './plan.ts';
 
 interface Options {
   /** Such as `tests`. */
@@ -26,7 +26,7 @@ export function previewOf(observed: Observed, plan: Plan, options: Options) {
   const { source, cores = 1, others = [], remarks = [] } = options;
   const jobs = jobsOf(plan).map((job) => ({ ...job, forecast: options.forecastOf(job) }));
 
-  function textOf({ cause, path, untestedReason }: Row): string {
+  function textOf({ cause, path, untestedReason }: PlanRow): string {
     if (cause === 'skip') return 'skipped';
     if (path === undefined)
       return untestedReason ? `untested: ${options.whyUntested(untestedReason)}` : 'not replayed in time';

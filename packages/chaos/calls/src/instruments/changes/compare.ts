@@ -1,4 +1,4 @@
-import type { Outline, SourceFunction, Statement } from './outline.ts';
+import type { SourceFunction, SourceOutline, SourceStatement } from './outline.ts';
 
 export interface ComparedFunction extends Pick<SourceFunction, 'name' | 'lines'> {
   /** `inside`: only a function within it has changed, such as a callback for errors. */
@@ -23,7 +23,7 @@ export async function compareSources(path: string, before: string, after: string
 }
 
 /** Namesakes are told apart by their order. */
-function byName({ functions }: Outline): ReadonlyMap<string, SourceFunction> {
+function byName({ functions }: SourceOutline): ReadonlyMap<string, SourceFunction> {
   const keys = new Map<SourceFunction | undefined, string>();
   const counts = new Map<string, number>();
   for (const one of functions) {
@@ -34,7 +34,7 @@ function byName({ functions }: Outline): ReadonlyMap<string, SourceFunction> {
   return new Map(functions.map((one) => [keys.get(one)!, one]));
 }
 
-function comparedFunctions(old: Outline, now: Outline): readonly ComparedFunction[] {
+function comparedFunctions(old: SourceOutline, now: SourceOutline): readonly ComparedFunction[] {
   const earlier = byName(old);
   const changes = new Map<SourceFunction, ComparedFunction['change']>();
   for (const [key, one] of byName(now)) {
@@ -46,8 +46,8 @@ function comparedFunctions(old: Outline, now: Outline): readonly ComparedFunctio
   return now.functions.map((one) => ({ name: one.name, lines: one.lines, change: changes.get(one) }));
 }
 
-function differ(old: readonly Statement[], now: readonly Statement[]): boolean {
-  function shared(own: readonly Statement[], others: readonly Statement[]): string {
+function differ(old: readonly SourceStatement[], now: readonly SourceStatement[]): boolean {
+  function shared(own: readonly SourceStatement[], others: readonly SourceStatement[]): string {
     const names = new Set(others.map(({ binds }) => binds));
     const bindings = own.filter(({ binds }) => binds !== undefined && names.has(binds));
     // Tools sort imports, and the order of other statements matters, as with middleware.

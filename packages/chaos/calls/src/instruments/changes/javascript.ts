@@ -1,6 +1,6 @@
 import { type ParserPlugin, parse } from '@babel/parser';
 import type { Class, Function as FunctionNode, Node, VariableDeclarator } from '@babel/types';
-import { type Outline, type SourceFunction, type Statement, usedNamesIn } from './outline.ts';
+import { type SourceFunction, type SourceOutline, type SourceStatement, usedNamesIn } from './outline.ts';
 
 const layoutKeys = new Set(['start', 'end', 'loc', 'range', 'extra']);
 const MOST_NAME_CHARACTERS = 80;
@@ -22,7 +22,7 @@ function pluginsFor(path: string): ParserPlugin[] {
 }
 
 /** Also of TypeScript. @throws SyntaxError */
-export function outlineOfJavaScript(source: string, path: string): Outline {
+export function outlineOfJavaScript(source: string, path: string): SourceOutline {
   const functions: SourceFunction[] = [];
   const ifUsed = usedNamesIn(source);
   const sliceOf = (node: Node): string =>
@@ -57,7 +57,7 @@ export function outlineOfJavaScript(source: string, path: string): Outline {
     return `function ${name}`;
   }
 
-  function ofClass({ body, ...head }: Class): Statement[] {
+  function ofClass({ body, ...head }: Class): SourceStatement[] {
     const binds = head.id?.name;
     const members = body.body.map((member) => ({
       text: textOf(member, binds),
@@ -66,7 +66,7 @@ export function outlineOfJavaScript(source: string, path: string): Outline {
     return [{ text: textOf(head) }, ...members].map((one) => ({ ...one, binds }));
   }
 
-  function ofVariable(node: VariableDeclarator): Statement[] {
+  function ofVariable(node: VariableDeclarator): SourceStatement[] {
     const { id, init } = node;
     if (id.type === 'Identifier')
       return [{ text: textOf(node), binds: holdsFunction(init) ? id.name : ifUsed(id.name) }];
@@ -78,7 +78,7 @@ export function outlineOfJavaScript(source: string, path: string): Outline {
     }));
   }
 
-  function ofExpression(node: Node): Statement[] {
+  function ofExpression(node: Node): SourceStatement[] {
     if (node.type !== 'AssignmentExpression') return [{ text: textOf(node), isDefinition: holdsFunction(node) }];
     const { left, right } = node;
     if (sliceOf(left) !== 'module.exports' || right.type !== 'ObjectExpression')
@@ -90,7 +90,7 @@ export function outlineOfJavaScript(source: string, path: string): Outline {
     }));
   }
 
-  function statementsOf(node: Node): Statement[] {
+  function statementsOf(node: Node): SourceStatement[] {
     if (Object(node).importKind === 'type' || Object(node).exportKind === 'type') return [];
     switch (node.type) {
       case 'TSInterfaceDeclaration':

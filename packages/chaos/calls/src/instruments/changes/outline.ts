@@ -1,9 +1,9 @@
 /** All texts of an outline lack comments and layout, and have a placeholder for each function inside them. */
-export interface Outline {
+export interface SourceOutline {
   /** Each follows the one around it. */
   readonly functions: SourceFunction[];
   /** The code that runs when the file loads. A class gives one for its head, and one for each member. */
-  readonly statements: Statement[];
+  readonly statements: SourceStatement[];
 }
 
 export interface SourceFunction {
@@ -16,7 +16,7 @@ export interface SourceFunction {
   decorators: string;
 }
 
-export interface Statement {
+export interface SourceStatement {
   readonly text: string;
   /** It acts only through this name. So it may come or go with the code that uses the name. */
   readonly binds?: string | undefined;

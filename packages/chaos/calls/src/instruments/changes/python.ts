@@ -1,6 +1,6 @@
 import type { SyntaxNode } from '@lezer/common';
 import { parser } from '@lezer/python';
-import { type Outline, type SourceFunction, type Statement, usedNamesIn } from './outline.ts';
+import { type SourceFunction, type SourceOutline, type SourceStatement, usedNamesIn } from './outline.ts';
 
 const isDocstring = ({ name, firstChild }: SyntaxNode): boolean =>
   name === 'ExpressionStatement' && firstChild?.name === 'String' && firstChild.nextSibling === null;
@@ -16,7 +16,7 @@ function partsOf(node: SyntaxNode): SyntaxNode[] {
 const undecorated = (node: SyntaxNode): SyntaxNode => (node.name === 'DecoratedStatement' ? node.lastChild! : node);
 
 /** @throws SyntaxError */
-export function outlineOfPython(written: string): Outline {
+export function outlineOfPython(written: string): SourceOutline {
   // The grammar lacks a `yield` without a value.
   const source = written
     .replace(/^\uFEFF/, '')
@@ -50,7 +50,7 @@ export function outlineOfPython(written: string): Outline {
   }
 
   /** One for each name. */
-  function importsOf(node: SyntaxNode): Statement[] {
+  function importsOf(node: SyntaxNode): SourceStatement[] {
     const words = partsOf(node).flatMap((part) => (/^[()]$/.test(part.name) ? [] : sliceOf(part)));
     const from = words.splice(0, words.indexOf('import') + 1).join(' ');
     return Array.from(words.join(' ').matchAll(/[^, ][^,]*?(?= ,|$)/g), ([item]) => ({
@@ -59,7 +59,7 @@ export function outlineOfPython(written: string): Outline {
     }));
   }
 
-  function statementsOf(node: SyntaxNode, prefix: string): Statement[] {
+  function statementsOf(node: SyntaxNode, prefix: string): SourceStatement[] {
     const own = undecorated(node);
     if (own.name === 'ImportStatement') return importsOf(own);
     if (own.name === 'FunctionDefinition')

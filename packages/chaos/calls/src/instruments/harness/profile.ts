@@ -4,7 +4,7 @@ import { WAITS } from '../trace/waits.ts';
 import type { Reply } from './entry.ts';
 
 /** One use of an operation, with the calls that have followed it. */
-export interface Observation {
+export interface TimedReply {
   readonly reply: Reply;
   readonly calls: readonly Call[];
   readonly tookMs: number;
@@ -12,7 +12,7 @@ export interface Observation {
 }
 
 /** How an operation behaves without a fault. */
-export interface Profile extends Observation {
+export interface Profile extends TimedReply {
   readonly callsOfJobs: readonly Call[];
   /** The calls among them that tell when its jobs are done. */
   readonly jobs: readonly Call[];
@@ -35,7 +35,7 @@ export function causedIn(trace: readonly Call[], respondedMs: number, listensMs:
 }
 
 /** @param lateMs the time that a read has needed to show the write, with a margin */
-export function profileWithJobs(all: readonly Observation[], lateMs: number, background: Background): Profile {
+export function profileWithJobs(all: readonly TimedReply[], lateMs: number, background: Background): Profile {
   const common = commonTo(all.map(({ calls }) => calls));
   const callsOfJobs = common.filter(({ isOfJob }) => isOfJob);
   const jobs = callsOfJobs.filter(isJob);

@@ -5,7 +5,7 @@ import { type Deferral, type Gate, gatesOf } from './deferral.ts';
 import type { Entry, Reply } from './entry.ts';
 import { isRecordedWrite } from './entry.ts';
 import type { Learnt } from './learnt.ts';
-import { causedIn, isJob, type Observation, type Profile, profileWithJobs } from './profile.ts';
+import { causedIn, isJob, type Profile, profileWithJobs, type TimedReply } from './profile.ts';
 import { learnQuickJobs } from './quick-jobs.ts';
 
 /** The members of `Requester` that learning needs. */
@@ -16,7 +16,7 @@ interface Sender {
   profileOf(entry: Entry): Promise<Profile>;
 }
 
-export const isServed = ({ reply }: Observation): boolean => reply.outcome !== 'unknown';
+export const isServed = ({ reply }: TimedReply): boolean => reply.outcome !== 'unknown';
 
 /** Learns the calls and the jobs of an entry, in states of its own. */
 export class Profiler {
@@ -78,8 +78,8 @@ export class Profiler {
   }
 
   /** An entry that does nothing after the job of the one before it is tried again, while that job waits. */
-  async #observeFirst(entry: Entry, listensMs: number): Promise<Observation> {
-    const works = ({ reply, calls }: Observation): boolean =>
+  async #observeFirst(entry: Entry, listensMs: number): Promise<TimedReply> {
+    const works = ({ reply, calls }: TimedReply): boolean =>
       reply.outcome === 'accepted' && calls.some(({ isDurable }) => isDurable);
     const parent = entry.kind === 'operation' ? entry.parent : undefined;
     const usual = await this.#observe(entry, listensMs);
@@ -93,7 +93,7 @@ export class Profiler {
     return usual;
   }
 
-  async #observe(entry: Entry, listensMs: number): Promise<Observation> {
+  async #observe(entry: Entry, listensMs: number): Promise<TimedReply> {
     const recorder = this.#recorder;
     const send = await this.#sender.fresh(entry);
     const sentMs = recorder.nowMs;

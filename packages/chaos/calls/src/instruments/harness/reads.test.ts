@@ -12,7 +12,7 @@ const partsOf = (names: string) =>
 
 const scenarioOf = (read: Partial<Read>, ...writes: readonly string[]) =>
   ({
-    entries: writes.map((names) => ({ written: partsOf(names), reads: [{ name: 'GET', ...read }] })),
+    entries: writes.map((names) => ({ kind: 'request', written: partsOf(names), reads: [{ name: 'GET', ...read }] })),
   }) as unknown as Scenario;
 
 test.each([

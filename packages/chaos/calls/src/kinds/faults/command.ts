@@ -11,7 +11,7 @@ import type { Call } from '../../instruments/trace/call.ts';
 import { type Habits, leasesIn } from './command-habits.ts';
 import { describeFault, isOfEntry, LANES, stepsOfRequest } from './inject.ts';
 import type { FaultContext } from './model.ts';
-import { type Expected, judgeAcknowledged, withBestEffort } from './oracle.ts';
+import { type FaultFreeRuns, judgeAcknowledged, withBestEffort } from './oracle.ts';
 import { type CallFault, isKill } from './plan.ts';
 import { sendAndRest, sendWithFault } from './write.ts';
 
@@ -20,7 +20,7 @@ export const LANES_OF_COMMAND = LANES.with(0, 'the command');
 const isUnfinished = ({ rule }: Violation): boolean => rule === 'incomplete' || rule === 'lost-job';
 
 /** After a disturbed run and the next one, the work of one run is done, and none of it twice. */
-export function judgeRuns(found: readonly Line[], expected: Expected): readonly Violation[] {
+export function judgeRuns(found: readonly Line[], expected: FaultFreeRuns): readonly Violation[] {
   const { whole, twice, grader } = expected;
   const ofOne = grader.grade(whole, found);
   const ofTwo = grader.grade(twice, found);

@@ -12,7 +12,7 @@ import { sees } from '../../instruments/trace/timers.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
 import type { Context } from '../attempts/context.ts';
 import { type JobStates, judgeJobState, type Shown } from './job-states.ts';
-import type { Expected } from './oracle.ts';
+import type { FaultFreeRuns } from './oracle.ts';
 
 /** Each takes a run. With more, a state that none has shown could pass for an error's. */
 const MOST_STEPS = 8;
@@ -59,7 +59,7 @@ export async function learnJobStates(context: Context): Promise<JobStates | unde
 /** A job that has not done its work is sound if its read says so. @param found the effect that has raised the violation */
 export async function judgeJobEnd(
   context: Context,
-  { jobStates, expected }: { readonly jobStates?: JobStates | undefined; expected(): Expected },
+  { jobStates, expected }: { readonly jobStates?: JobStates | undefined; expected(): FaultFreeRuns },
   execution: Execution,
   violation: Violation,
   found: readonly Line[],

@@ -8,7 +8,7 @@ import { WAITS } from '../../instruments/trace/waits.ts';
 import { type Context, once } from '../attempts/context.ts';
 import { learnJobStates } from './job-end.ts';
 import type { JobStates } from './job-states.ts';
-import type { Expected } from './oracle.ts';
+import type { FaultFreeRuns } from './oracle.ts';
 
 /** The fault-free behaviour of one request, which its cases are compared with. */
 export interface Model {
@@ -19,7 +19,7 @@ export interface Model {
   /** The status that a repeat gets. */
   readonly repeatCode: number;
   /** Under the present masks. */
-  expected(): Expected & { readonly isIdempotent: boolean };
+  expected(): FaultFreeRuns & { readonly isIdempotent: boolean };
   relearn(): Promise<void>;
 }
 

@@ -26,7 +26,7 @@ import { isTurn } from '../../instruments/trace/unscheduled.ts';
 // If the request responds with 500, it may equal either. An order beside an unchanged stock equals neither, and is `half-done`.
 
 /** The request without a fault. */
-export interface Expected {
+export interface FaultFreeRuns {
   readonly whole: readonly Line[];
   /** The reads of an item that the request was not sent for. */
   readonly none: readonly Line[];
@@ -42,12 +42,12 @@ const isGrave = ({ rule }: Violation): boolean => rule !== 'repeated-message';
 const sends = ({ protocol }: Call): boolean => traitsOf(protocol).effect === 'sends';
 
 /** An acknowledged request has its whole effect, once. */
-export function judgeAcknowledged(found: readonly Line[], expected: Expected): readonly Violation[] {
+export function judgeAcknowledged(found: readonly Line[], expected: FaultFreeRuns): readonly Violation[] {
   const differences = expected.grader.grade(expected.whole, found);
   return withEffect({ after: 'success', differences }, judgeWhole(found, expected, differences));
 }
 
-function judgeWhole(found: readonly Line[], expected: Expected, mismatch: Graded): readonly Violation[] {
+function judgeWhole(found: readonly Line[], expected: FaultFreeRuns, mismatch: Graded): readonly Violation[] {
   const { none, grader } = expected;
   const violations = [...judgeService(mismatch, expected), ...judgeRepeats(mismatch, grader)];
   if (violations.some(isGrave)) return violations;
@@ -66,7 +66,7 @@ function judgeWhole(found: readonly Line[], expected: Expected, mismatch: Graded
  */
 export function judgeUnacknowledged(
   found: readonly Line[],
-  expected: Expected,
+  expected: FaultFreeRuns,
   trace: readonly Call[],
 ): readonly Violation[] {
   const { whole, none, grader } = expected;
@@ -83,7 +83,7 @@ export function judgeUnacknowledged(
 
 function judgePart(
   found: readonly Line[],
-  expected: Expected,
+  expected: FaultFreeRuns,
   trace: readonly Call[],
   left: Graded,
   mismatch: Graded,
@@ -197,10 +197,10 @@ function isTornInTurns(calls: readonly Call[], trace: readonly Call[]): boolean 
 const isInterim = ([expected, found]: ReturnType<typeof pairsIn>[number]): boolean =>
   found !== undefined && !isRead(found) && pathsThatDiffer(expected, found).some((path) => found.fields.has(path));
 
-const isLeftToJob = (missing: readonly Line[], { calls }: Expected): boolean =>
+const isLeftToJob = (missing: readonly Line[], { calls }: FaultFreeRuns): boolean =>
   missing.length > 0 && missing.every(({ fact }) => calls.some((call) => call.isOfJob && isWrittenBy(fact, call)));
 
-function judgeService({ extra }: Mismatch, { none }: Expected): readonly Violation[] {
+function judgeService({ extra }: Mismatch, { none }: FaultFreeRuns): readonly Violation[] {
   const broken = extra.find((line) => isError(line.fact.status) && !none.some(({ text }) => text === line.text));
   return broken === undefined
     ? []
@@ -237,7 +237,7 @@ export function isRenumbered(mismatch: Mismatch): boolean {
 }
 
 /** A request whose data is whole may spare its client the failure of a mail. A job or a broker exists so that none gets lost. */
-export function withBestEffort(violation: Violation, { whole, grader }: Expected): Violation {
+export function withBestEffort(violation: Violation, { whole, grader }: FaultFreeRuns): Violation {
   const isNotice = (line: Line): boolean =>
     grader.isMessage(line) && isNamedNotice(line.fact) && !traitsOf(line.fact.store!.protocol).isBroker;
   if (

@@ -9,16 +9,16 @@ import type { Entry } from '../../instruments/harness/entry.ts';
 import type { Instruments } from '../../instruments/harness/instruments.ts';
 import { partsOf, withSwapped } from '../../kinds/races/varied-text.ts';
 
-export interface Written extends ItemEntry {
+export interface WrittenOperation extends ItemEntry {
   /** The operations that come first on its item. */
-  readonly prefix: readonly Written[];
+  readonly prefix: readonly WrittenOperation[];
 }
 
 /** One for each written operation. Profiles are kept by entry, so an experiment calls this once. */
-export function entriesOf(instruments: Instruments): readonly Written[] {
+export function entriesOf(instruments: Instruments): readonly WrittenOperation[] {
   const { application } = instruments;
-  const made = new Map<string, Written>();
-  function make(operation: ItemOperation): Written {
+  const made = new Map<string, WrittenOperation>();
+  function make(operation: ItemOperation): WrittenOperation {
     const { name, chain, write, isRetried, becomes, storesNothing } = operation;
     const prefix = chain.slice(0, -1).map(named);
     const headers = Object.entries({ ...application.requests.headers, ...write.headers });
@@ -42,25 +42,26 @@ export function entriesOf(instruments: Instruments): readonly Written[] {
       invoke: (item: Item, lane) => item.send(lane),
     };
   }
-  const named = (name: string): Written => getOrInsert(made, name, () => make(operationNamed(application, name)!));
+  const named = (name: string): WrittenOperation =>
+    getOrInsert(made, name, () => make(operationNamed(application, name)!));
   return application.operations.map(({ name }) => named(name));
 }
 
-export const variantOf = (entry: Written, changes: Partial<ItemEntry>): Written => ({
+export const variantOf = (entry: WrittenOperation, changes: Partial<ItemEntry>): WrittenOperation => ({
   original: entry,
   ...entry,
   ...changes,
 });
 
 /** Alone it reads an item that has been through the operation. Beside a write it reads the item of that one. */
-export const readOf = (instruments: Instruments, entry: Written): Written =>
+export const readOf = (instruments: Instruments, entry: WrittenOperation): WrittenOperation =>
   variantOf(entry, {
     name: `the read of ${entry.operation.subject}`,
     effect: 'read',
     origin: itemOrigin(instruments, [...entry.prefix, entry]),
   });
 
-export function withInput({ operations, requests }: Application, entry: Written): Written {
+export function withInput({ operations, requests }: Application, entry: WrittenOperation): WrittenOperation {
   const { operation } = entry;
   const text = `${operation.write.path}\n${operation.write.body ?? ''}`;
   const routes = new Map([

@@ -15,7 +15,7 @@ import { IDLE_STORES_EVENT, idleStoresOf } from '../../instruments/visibility/id
 import { budgets } from '../../kinds/attempts/budget.ts';
 import type { Suite } from '../../kinds/kind.ts';
 import type { Offer } from '../../plan/planner.ts';
-import { entriesOf, readOf, variantOf, type Written, withInput } from './entries.ts';
+import { entriesOf, readOf, variantOf, type WrittenOperation, withInput } from './entries.ts';
 import { followUpsAmong, pairsOf, readsBefore } from './pairs.ts';
 import { watchTrial } from './signs.ts';
 
@@ -44,9 +44,14 @@ export function testOperation(instruments: Instruments, name: string, suite: Sui
 }
 
 /** A write that can replace its key is tested on a new key, and on one that exists. */
-export function subjectOf(instruments: Instruments, all: readonly Written[], entry: Written, suite?: Suite): Subject {
+export function subjectOf(
+  instruments: Instruments,
+  all: readonly WrittenOperation[],
+  entry: WrittenOperation,
+  suite?: Suite,
+): Subject {
   const { name, operation } = entry;
-  const after = (prefix: readonly Written[], name: string, first: Written): Subject => ({
+  const after = (prefix: readonly WrittenOperation[], name: string, first: WrittenOperation): Subject => ({
     name,
     scenario: alone(
       withInput(instruments.application, first),
@@ -70,7 +75,7 @@ export function subjectOf(instruments: Instruments, all: readonly Written[], ent
 }
 
 /** The read of an operation, and its write. */
-function twoItemsOf(instruments: Instruments, entry: Written): readonly TwoItems[] {
+function twoItemsOf(instruments: Instruments, entry: WrittenOperation): readonly TwoItems[] {
   const { requester } = instruments;
   const { name, prefix, operation } = entry;
   const { subject } = operation;

@@ -5,15 +5,15 @@ import type { Entry } from '../../instruments/harness/entry.ts';
 import type { Instruments } from '../../instruments/harness/instruments.ts';
 import { callsOf, type Reference, type Sampling } from '../../instruments/harness/sampler.ts';
 import { mayConflictByCalls } from '../../plan/conflicts/tables.ts';
-import { readOf, variantOf, type Written } from './entries.ts';
+import { readOf, variantOf, type WrittenOperation } from './entries.ts';
 
 /** @property first is `entry`, or its variant for an item that has been through `prefix` */
 interface Tested {
   readonly name: string;
-  readonly prefix: readonly Written[];
-  readonly first: Written;
-  readonly entry: Written;
-  readonly all: readonly Written[];
+  readonly prefix: readonly WrittenOperation[];
+  readonly first: WrittenOperation;
+  readonly entry: WrittenOperation;
+  readonly all: readonly WrittenOperation[];
 }
 
 async function whyApart({ requester, stores, run }: Instruments, plain: Reference, other: Entry) {
@@ -27,7 +27,7 @@ export async function* pairsOf(context: Sampling, plain: Reference, tested: Test
   const { application, requester, sampler } = context;
   const { prefix, first, entry, all } = tested;
   const { operation } = entry;
-  function pair(name: string, second: Written, before = prefix, options?: { sharedPrefix: number }): Pair {
+  function pair(name: string, second: WrittenOperation, before = prefix, options?: { sharedPrefix: number }): Pair {
     // The operations before the two requests may exclude each other.
     const isOptional = before.length > prefix.length || options !== undefined;
     return {
@@ -64,8 +64,8 @@ export async function* pairsOf(context: Sampling, plain: Reference, tested: Test
 /** The same operation, with each choice of key and value that makes another request of it. */
 function variantsOf(
   { requests }: Application,
-  { operation, key }: Written,
-): readonly (readonly [string, Pick<Written, 'key' | 'value'>])[] {
+  { operation, key }: WrittenOperation,
+): readonly (readonly [string, Pick<WrittenOperation, 'key' | 'value'>])[] {
   const { name, write, hasValue } = operation;
   if (key === 'existing') return [['another overwrite', { key }]];
   const isKey = (hole: string): boolean => hole === 'key' || hole === 'uuid';
@@ -88,7 +88,11 @@ const headerHolesOf = (headers: Readonly<Record<string, string>>, { write }: Ite
   Object.values({ ...headers, ...write.headers }).flatMap(holesIn);
 
 /** The operations that follow an entry on its item, or that share a parent with it. */
-export function followUpsAmong(instruments: Instruments, entry: Written, all: readonly Written[]): readonly FollowUp[] {
+export function followUpsAmong(
+  instruments: Instruments,
+  entry: WrittenOperation,
+  all: readonly WrittenOperation[],
+): readonly FollowUp[] {
   return all.flatMap((other) => {
     const follows = other.parent === entry;
     if (other === entry || !(follows || (entry.parent !== undefined && other.parent === entry.parent))) return [];
@@ -98,7 +102,7 @@ export function followUpsAmong(instruments: Instruments, entry: Written, all: re
 }
 
 /** The read that can be sent before an operation has run. */
-export const readsBefore = (instruments: Instruments, entry: Written): readonly Written[] =>
+export const readsBefore = (instruments: Instruments, entry: WrittenOperation): readonly WrittenOperation[] =>
   canSend(useOf(entry.operation, '', ''), 'read') || entry.prefix.some((one) => one.operation.read !== undefined)
     ? [readOf(instruments, entry)]
     : [];

@@ -7,13 +7,13 @@ import { type Instruments, openStores } from '../../instruments/harness/instrume
 import type { Change } from '../../instruments/state/stores.ts';
 import { isSameTable } from '../../instruments/trace/call.ts';
 import { resultOf } from '../../kinds/start/first-use.ts';
-import { readOf, type Written } from './entries.ts';
+import { readOf, type WrittenOperation } from './entries.ts';
 
 /**
  * Call it before the recorder first reads the tap, which still holds the calls of the trial.
  * @returns the function that compares them with those of a later request
  */
-export function watchTrial(context: Instruments, entry: Written): () => Promise<Signs> {
+export function watchTrial(context: Instruments, entry: WrittenOperation): () => Promise<Signs> {
   const { recorder, requester, learnt, run } = context;
   const seen = [] as TracedCall[];
   const beganNs = run.cluster.clock.nowNs();
@@ -53,7 +53,7 @@ export function watchTrial(context: Instruments, entry: Written): () => Promise<
 /** Equal calls can store another row only where the request has looked at the rows before its own. */
 async function tablesWithOddRow(
   context: Instruments,
-  entry: Written,
+  entry: WrittenOperation,
   first: Pick<FirstRequest, 'key' | 'value'>,
 ): Promise<readonly string[]> {
   const { requester, stores } = context;

@@ -32,7 +32,7 @@ export interface Trials {
 }
 
 /** A request that may be another user's. */
-export interface Candidate {
+export interface LoginCandidate {
   readonly request: Sendable;
   /** The state that has this user, where the test lacks one. */
   readonly from?: Checkpoint;
@@ -64,7 +64,7 @@ export async function* withOtherUsers(
   request: Sendable,
   own: Replay,
   trials: Trials,
-): AsyncIterable<readonly Candidate[]> {
+): AsyncIterable<readonly LoginCandidate[]> {
   const login = loginOf(request.invocation);
   const known = [
     ...trials.earlier.toReversed().map(({ invocation }) => ({ login: loginOf(invocation), test: request.test })),
@@ -82,7 +82,7 @@ export async function* withOtherUsers(
 }
 
 /** A key, a token or a user's id names a row that the entry only refers to. Another row of that table has another owner. */
-function withOtherRows(request: Sendable, { footprint }: Replay, rows: Rows): readonly (readonly Candidate[])[] {
+function withOtherRows(request: Sendable, { footprint }: Replay, rows: Rows): readonly (readonly LoginCandidate[])[] {
   const { namings, written } = footprint!;
   const isOfUser = ({ row }: Found): boolean =>
     written.some(({ parents }) => parents.some((one) => isSameRow(one, row))) &&
@@ -100,7 +100,7 @@ function withOtherRows(request: Sendable, { footprint }: Replay, rows: Rows): re
 }
 
 /** The adapter logs in the other users of the test, and then a copy of the present one. */
-async function* withUsersOfDjango(request: Sendable, trials: Trials): AsyncIterable<readonly Candidate[]> {
+async function* withUsersOfDjango(request: Sendable, trials: Trials): AsyncIterable<readonly LoginCandidate[]> {
   const asUser = (place: number): Sendable => withHeaders(request, { [HEADERS.user]: String(place) });
   yield Array.from({ length: MOST_USERS }, (_, place) => ({ request: asUser(place) }));
   const invocation = { ...request.invocation, method: 'POST', url: ADD_USER_PATH };
@@ -139,7 +139,7 @@ async function withNewLogin(
   request: Sendable,
   signIns: readonly Sendable[],
   trials: Trials,
-): Promise<readonly Candidate[]> {
+): Promise<readonly LoginCandidate[]> {
   const responses: HttpResponse[] = [];
   for (const [place, one] of signIns.entries()) {
     const { replay, response } = await trials.send(one, place === 0 ? undefined : 'now');

@@ -28,7 +28,7 @@ export const MOST_READS = 2;
 const MOST_SIGN_INS = 2;
 
 /** The plan's knowledge about the requests of all tests. */
-export interface Surroundings {
+export interface PlanKnowledge {
   readonly observed: Observed;
   readonly hasRaces: boolean;
   readonly logins: Pause['logins'];
@@ -61,7 +61,7 @@ export class Pauses {
   }
 
   /** Takes each request, also without a pause. The cases of a write send the last reads before it too. */
-  note(announced: Announced, isSkipped: Surroundings['isSkipped']): void {
+  note(announced: Announced, isSkipped: PlanKnowledge['isSkipped']): void {
     if (announced.test !== this.#test) {
       this.#test = announced.test;
       this.#exchanges = [];
@@ -131,7 +131,7 @@ export class Pauses {
   }
 
   /** The subject of a job, from the replays in this test. It must have kept that of the job's sample. */
-  async subjectOf(job: Job, surroundings: Surroundings): Promise<Subject> {
+  async subjectOf(job: Job, surroundings: PlanKnowledge): Promise<Subject> {
     const { instruments } = this.#server;
     const live = ({ key }: Exchange) => this.#exchanges.find((one) => one.key === key) as Replay & Write;
     const sample = live(job.sample);
@@ -162,7 +162,7 @@ export class Pauses {
     return job.hasOwnCases ? subject : { ...subject, hasOnlyPairs: true, pairs: () => subjects.pairsOf(sound) };
   }
 
-  #replayableFor(job: Job, sample: Replay & Write, { observed, isSkipped, isHabit }: Surroundings): Replayable {
+  #replayableFor(job: Job, sample: Replay & Write, { observed, isSkipped, isHabit }: PlanKnowledge): Replayable {
     const { instruments, resetForCase } = this.#server;
     function of(one: Exchange) {
       const { endpoint, effect } = one as Replay;
@@ -189,7 +189,7 @@ export class Pauses {
     };
   }
 
-  #pauseFor({ observed, logins }: Surroundings): Pause {
+  #pauseFor({ observed, logins }: PlanKnowledge): Pause {
     const { stores } = this.#server.instruments;
     return {
       rows: this.#rows!,

@@ -14,7 +14,7 @@ const POLL_MS = 50;
  */
 const STALLS_MS = { read: 1_000, write: 5_000, again: 200, busy: 30_000, open: 200 };
 
-export interface Recording {
+export interface ProxyListener {
   readonly onRequest: OnRequest;
   /** Whether the application is still making calls. A long poll makes none. */
   isBusy(): Promise<boolean>;
@@ -32,7 +32,7 @@ export class RecordingProxy {
   readonly #sockets = new Set<Duplex>();
   readonly #longPolls = new Set<string>();
   #waiting: Relay[] = [];
-  #recording: Recording | undefined;
+  #recording: ProxyListener | undefined;
   #turns: Promise<void> | undefined;
 
   constructor(upstream: () => Upstream | undefined, stallsMs = STALLS_MS) {
@@ -57,7 +57,7 @@ export class RecordingProxy {
     });
   }
 
-  record(recording: Recording): void {
+  record(recording: ProxyListener): void {
     this.#recording = recording;
   }
 
@@ -107,7 +107,7 @@ export class RecordingProxy {
     relay.release();
   }
 
-  async #takeTurns(recording: Recording): Promise<void> {
+  async #takeTurns(recording: ProxyListener): Promise<void> {
     while (this.#waiting.length > 0) {
       const relay = this.#waiting.shift()!;
       await recording.onRequest(relay.request, () => this.#forward(relay, recording)).catch(recording.onError);
@@ -117,7 +117,7 @@ export class RecordingProxy {
     this.#turns = undefined;
   }
 
-  async #forward(relay: Relay, { isBusy }: Recording): Promise<Forwarded> {
+  async #forward(relay: Relay, { isBusy }: ProxyListener): Promise<Forwarded> {
     const { method, url } = relay.request;
     const route = `${method} ${url.split('?')[0]}`;
     const { read, write, again, busy, open } = this.#stallsMs;
