@@ -113,6 +113,7 @@ export { ConnectionLost } from './cluster/target.ts';
 export { toleranceOf } from './cluster/tolerance.ts';
 export { type Lift, type Lifted, type Undo, undoSchema } from './cluster/undo.ts';
 export * from './cluster/volumes.ts';
+export { counted } from './counted.ts';
 export { CALL_TAP, type CaseRun, type CaseSelection, type Cases, FIRST_START } from './experiment/cases.ts';
 export { categoryNames, categoryOfSuite } from './experiment/categories.ts';
 export type { EntryData, RunConfiguration } from './experiment/configuration.ts';

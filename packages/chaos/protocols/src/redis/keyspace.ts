@@ -1,6 +1,6 @@
 import { MOST_BYTES, MOST_ROWS, StoreTooLarge } from '../state/mirror.ts';
-import { loginOf, type StoreOptions } from '../state/store.ts';
-import { type Command, connectTo, type Reply } from './client.ts';
+import { loginOf, QUERY_TIMEOUT_MS, type StoreOptions } from '../state/store.ts';
+import { type Command, connectToRedis, type Reply } from './client.ts';
 import { textOf } from './rows.ts';
 
 export const shapeOf = (key: string): string =>
@@ -17,7 +17,7 @@ export async function openKeyspace(
   read: (key: string, type: string) => Command,
 ) {
   const { host, port, user, password, database } = loginOf(url);
-  const { send, close } = await connectTo(host, port);
+  const { send, close } = await connectToRedis(host, port, QUERY_TIMEOUT_MS);
   const login = [user, password].filter(Boolean).map((word) => Buffer.from(word).toString('latin1'));
 
   /** The transaction selects the default database again, before a proxy can hand the session on. */

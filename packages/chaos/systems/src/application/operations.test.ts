@@ -290,16 +290,19 @@ test.each<[object, string]>([
   expect(() => httpSystem({ start: 'web {port}', ...description })).toThrow(message);
 });
 
-test('braces that a file of 0.2.0 sent as typed stay so', () => {
-  const body = '{"query": "mutation { add(text: \\"{value} {user.name}\\") {uuid} }"}';
-  const description = {
-    write: `POST /graphql ${body}`,
-    read: 'GET /{write.id}',
-    headers: { greeting: 'Hi {user.name}' },
-  };
+test('braces that select fields of GraphQL stay as typed', () => {
+  const body = '{"query": "mutation { add(text: \\"{value}\\") {uuid} }"}';
+  const description = { write: `POST /graphql ${body}`, read: 'GET /{write.id}' };
   const { requests } = applicationOf(httpSystem({ start: 'web {port}', ...description }).target)!.application;
 
   expect(requestFor(requests.write!, { value: 'v', uuid: 'u' }).body?.text).toBe(body.replace('{value}', 'v'));
+});
+
+test.each([
+  { write: 'POST /notes {value}', headers: { greeting: 'Hi {user.name}' } },
+  { write: 'POST /graphql {"query": "mutation { add(text: \\"{value} {user.name}\\") {uuid} }"}' },
+])('the field of an unknown response is refused in a header and in GraphQL too: %j', (description) => {
+  expect(() => httpSystem({ start: 'web {port}', read: 'GET /{write.id}', ...description })).toThrow('{user.name}');
 });
 
 test.each<[string, boolean, (own: string, other: string, isFaulty: boolean) => unknown]>([

@@ -21,7 +21,7 @@ import { Elements } from '../http/elements.ts';
 import type { Hosting } from '../http/hosting.ts';
 import { calledAt } from '../http/leader.ts';
 import { HttpObserver } from '../http/observe.ts';
-import { placeholdersOf, sessionSourcesOf } from '../http/request-rules.ts';
+import { placeholdersOf } from '../http/request-rules.ts';
 import { headersFor, holesOf, sourceOf } from '../http/request-template.ts';
 import type { Requests } from '../http/requests.ts';
 import { sender } from '../http/sender.ts';
@@ -44,17 +44,13 @@ export function hostedSystem(
   const { name, version, login, setup, rate, read, write, cas, mismatch, ready, leader } = requests;
   const { target, directory, hint, program, experiments = [], metrics = [] } = hosting;
   const headers = { ...hosting.headers, ...requests.headers };
-  const sources = sessionSourcesOf(requests);
   const wanted = placeholdersOf(requests);
-  // A file without any of these sends no cookies, as in 0.2.0.
-  const hasSession =
-    (login ?? setup ?? requests.operations) !== undefined || wanted.some((hole) => sources.includes(sourceOf(hole)));
   const nodes = clusterNodesOf(target, target.attached?.nodes ?? target.size ?? 1);
   const servers = serversOf({ nodes, services: target.services });
   const called = hosting.called ?? (() => calledAt(servers.map(({ name }) => ({ name, host: name, ports: [] }))));
   const elements = new Elements();
   const tls = requests.tls && loadTls(requests.tls, directory);
-  const observer = new HttpObserver({ ready, leader, headers: headersFor(headers, {}, sources), tls, called, hint });
+  const observer = new HttpObserver({ ready, leader, headers: headersFor(headers, {}), tls, called, hint });
   const services = target.services ?? [{ name: 'server', nodes: nodes.map((node) => node.name), tolerance: 0 }];
   const application = { tls, secrets, ...applicationFrom(requests, hosting, services) };
   const conventions = application.operations[0]?.conventions;
@@ -86,21 +82,19 @@ export function hostedSystem(
     const key = newKey();
     const own = { key, value: valueFor(key, 1), uuid: written.uuidOf(key) };
     const newSession = () =>
-      hasSession
-        ? new Session({
-            login: login ?? [],
-            setup: setup ?? [],
-            wanted,
-            own,
-            printed: () => printed.trimEnd().split('\n').at(-1)!,
-            secrets,
-            onStep(...step) {
-              firstRequests.afterStepOfSession();
-              onStep(...step);
-            },
-          })
-        : undefined;
-    const options = { session: newSession(), headers, sources, called: () => addresses ?? called(), tls };
+      new Session({
+        login: login ?? [],
+        setup: setup ?? [],
+        wanted,
+        own,
+        printed: () => printed.trimEnd().split('\n').at(-1)!,
+        secrets,
+        onStep(...step) {
+          firstRequests.afterStepOfSession();
+          onStep(...step);
+        },
+      });
+    const options = { session: newSession(), headers, called: () => addresses ?? called(), tls };
     const ofStore = { ...options, templates: { read: read!, write, cas }, naming, elements, conventions, mismatch };
     const { firstStart } = prepared;
     return {

@@ -15,17 +15,13 @@ export class Cookies {
     return new Cookies(this.#jar.cloneSync());
   }
 
-  /**
-   * Stores the cookies of a response, and returns their values.
-   * @param path of the request. Null: the cookies go to every path.
-   */
-  store(lines: readonly string[], path: string | null): readonly string[] {
+  /** Stores the cookies of the response to a request for this path, and returns their values. */
+  store(lines: readonly string[], path: string): readonly string[] {
     return lines.flatMap((line) => {
       const cookie = Cookie.parse(line, { loose: true });
       if (cookie === undefined) return [];
       cookie.domain = null;
-      if (path === null) cookie.path = '/';
-      this.#jar.setCookieSync(cookie, `${SITE}${path ?? '/'}`, { ignoreError: true });
+      this.#jar.setCookieSync(cookie, `${SITE}${path}`, { ignoreError: true });
       return cookie.value;
     });
   }

@@ -1,3 +1,4 @@
+import { escapeRegExp } from 'es-toolkit/string';
 import type { Answer } from './exchange.ts';
 
 /** The statuses and the texts of a body that a description lists under `refused`. */
@@ -14,7 +15,7 @@ const BORDER = `(?!(?<=${IN_WORD})${IN_WORD})`;
 const NO_EMPTY_FIELD = String.raw`(?!"?\s*:\s*(false|null|0|""|\[\s*\]|\{\s*\})\s*[,}])`;
 
 function mentions(body: string, text: string): boolean {
-  const literal = text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&').replace(/":\s*/g, '":\\s*');
+  const literal = escapeRegExp(text).replace(/":\s*/g, '":\\s*');
   const pattern = new RegExp(`${BORDER}${literal}${BORDER}${NO_EMPTY_FIELD}`, 'u');
   return pattern.test(body) || (body.includes('\\') && pattern.test(unescaped(body)));
 }

@@ -4,7 +4,6 @@ import {
   fieldsIn,
   holesIn,
   holesOf,
-  isGraphQl,
   type RequestTemplate,
   type Step,
   sourceOf,
@@ -143,30 +142,23 @@ function* inPlaceholders(requests: Templates): Generator<Mistake> {
   const operations = operationsOf(requests);
   const fieldsOf = (sources: readonly string[]): readonly string[] => sources.map((name) => `${name}.PATH`);
   const ofSession = fieldsOf(sessionSourcesOf(requests));
-  const declared = ['write', 'login', ...sessionSourcesOf(requests), ...operations.keys()];
-  // A file of 0.2.0 sends other braces in headers and in GraphQL as typed. One that names its responses means placeholders.
-  const hasNames = requests.operations !== undefined || namesOf([...(login ?? []), ...setup]).length > 0;
-  const meant = (holes: readonly string[]) =>
-    holes.filter((hole) => hasNames || ['', ...declared].includes(sourceOf(hole)));
-  const holesFrom = (template?: RequestTemplate) =>
-    template && isGraphQl(template) ? meant(allHolesOf(template)) : allHolesOf(template);
 
   const own = ['key', 'value', 'uuid'];
   const always = fieldsOf([...(before === undefined ? [] : ['before']), 'cookie']);
   const ofSteps = (key: string, steps: readonly Step[], earlier: readonly string[]) =>
     steps.map(({ send }, place) => {
       const known = [...earlier, ...fieldsOf(namesOf(steps.slice(0, place))), ...always];
-      return [steps.length === 1 ? key : `${key}.${place}`, holesFrom(send), known] as const;
+      return [steps.length === 1 ? key : `${key}.${place}`, allHolesOf(send), known] as const;
     });
   const ofOperations = [...operations].flatMap(([name, { write, read, once }]) => {
     const key = (part: string): string => (name === 'write' ? part : `operations.${name}.${part}`);
     const all = fieldsOf([...operations.keys()]);
     return [
-      [key('write'), holesFrom(write), [...own, ...all.filter((one) => one !== `${name}.PATH`), ...ofSession]],
-      [key('read'), holesFrom(read), [...own, ...all, ...ofSession]],
+      [key('write'), allHolesOf(write), [...own, ...all.filter((one) => one !== `${name}.PATH`), ...ofSession]],
+      [key('read'), allHolesOf(read), [...own, ...all, ...ofSession]],
       [
         name === 'write' || once === requests.promises?.once ? 'promises.once.ask' : key('once.ask'),
-        holesFrom(once?.ask),
+        allHolesOf(once?.ask),
         [...own, ...all, ...ofSession],
       ],
     ] as const;
@@ -175,10 +167,10 @@ function* inPlaceholders(requests: Templates): Generator<Mistake> {
     ...ofSteps('login', login ?? [], []),
     ...ofSteps('setup', setup, [...own, ...fieldsOf(login === undefined ? [] : ['login', ...namesOf(login)])]),
     ...(operations.size === 0
-      ? ([['read', holesFrom(read), ['key', 'uuid', 'write.PATH', ...ofSession]]] as const)
+      ? ([['read', allHolesOf(read), ['key', 'uuid', 'write.PATH', ...ofSession]]] as const)
       : ofOperations),
-    ['cas', holesFrom(cas), ['key', 'value', 'expected', ...ofSession]] as const,
-    ['headers', meant(Object.values(headers).flatMap(holesIn)), [...own, ...ofSession]] as const,
+    ['cas', allHolesOf(cas), ['key', 'value', 'expected', ...ofSession]] as const,
+    ['headers', Object.values(headers).flatMap(holesIn), [...own, ...ofSession]] as const,
   ];
   for (const [key, holes, known] of places) {
     const [ofLogin] = login === undefined ? fieldsIn('login', holes) : [];

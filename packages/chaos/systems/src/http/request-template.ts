@@ -30,17 +30,17 @@ export interface PlainRequest {
 
 const methods = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE'];
 const requestScope: PlaceholderScope = { form: /^(key|value|expected|uuid|[^.:]+\.[^:]+)$/ };
-/** These placeholders count wherever they stand. The others came later, and leave alone what a file of 0.2.0 sent as typed. */
-const released = /^(key|value|expected|(write|login)\.[^:]+)$/;
+/** These placeholders also count after a dollar, as in the price `${value}`, and a request is sent while they have no value. */
+const basic = /^(key|value|expected|(write|login)\.[^:]+)$/;
 /** Takes misspelt placeholders too, so that they can be reported. `${name}` belongs to a template of the server's. */
 const anyScope: PlaceholderScope = { form: /./, notAfter: ['$'] };
 
-export const isGraphQl = ({ path, body = '' }: RequestTemplate): boolean =>
+const isGraphQl = ({ path, body = '' }: RequestTemplate): boolean =>
   /graphql|"query"\s*:|\b(query|mutation)\b[\w\s]*[({]/i.test(`${path} ${body}`);
 
 /** In GraphQL, `{uuid}` selects a field unless it stands where a value does. */
 function counts({ inner, offset }: Placeholder, text: string, inGraphQl = false): boolean {
-  if (released.test(inner)) return true;
+  if (basic.test(inner)) return true;
   return text[offset - 1] !== '$' && !(inGraphQl && inner === 'uuid' && !/["=:/]\s*$/.test(text.slice(0, offset)));
 }
 
@@ -78,7 +78,7 @@ export function requestFor(template: RequestTemplate, filling: Filling): PlainRe
   const { method, path, body } = template;
   const fill = (text: string, lookUp: (placeholder: Placeholder) => string): string =>
     fillPlaceholders(text, requestScope, (one) =>
-      released.test(one.inner) || (one.inner in filling && counts(one, text, isGraphQl(template)))
+      basic.test(one.inner) || (one.inner in filling && counts(one, text, isGraphQl(template)))
         ? lookUp(one)
         : undefined,
     );
@@ -123,23 +123,13 @@ export const sourceOf = (hole: string): string => hole.slice(0, Math.max(0, hole
 export const fieldsIn = (response: string, holes: readonly string[]): readonly string[] =>
   [...new Set(holes)].filter((name) => sourceOf(name) === response);
 
-/**
- * Fills headers in, and leaves out those whose placeholders have no value for this request.
- * @param sources the names that the description gives to responses; braces with another name stay as typed
- */
-export function headersFor(
-  headers: Readonly<Record<string, string>>,
-  filling: Filling,
-  sources: readonly string[] = [],
-): Record<string, string> {
-  const needsValue = (hole: string): boolean => released.test(hole) || ['', ...sources].includes(sourceOf(hole));
+/** Fills headers in, and leaves out those whose placeholders have no value for this request. */
+export function headersFor(headers: Readonly<Record<string, string>>, filling: Filling): Record<string, string> {
   const filled = (text: string): string =>
-    fillPlaceholders(text, requestScope, (one) =>
-      counts(one, text) && one.inner in filling ? String(filling[one.inner]) : undefined,
-    );
+    fillPlaceholders(text, requestScope, (one) => (counts(one, text) ? String(filling[one.inner]) : undefined));
   return Object.fromEntries(
     Object.entries(headers)
-      .filter(([, text]) => holesIn(text).every((hole) => hole in filling || !needsValue(hole)))
+      .filter(([, text]) => holesIn(text).every((hole) => hole in filling))
       .map(([header, text]) => [header, filled(text)]),
   );
 }

@@ -12,8 +12,6 @@ import type { Tls } from './tls.ts';
 export interface SenderOptions {
   /** With their placeholders. */
   readonly headers: Readonly<Record<string, string>>;
-  /** The names that the description gives to responses. */
-  readonly sources?: readonly string[];
   readonly tls?: Tls | undefined;
   readonly session?: Session | undefined;
   /** How nodes are called where one sends a client to another. */
@@ -65,15 +63,15 @@ export interface Sender {
 const MOST_REDIRECTS = 3;
 
 /** Sends the requests of one client: logs in, follows redirects among the servers, and repeats a request once after a 401. */
-export function sender({ headers, sources, tls, session, called }: SenderOptions, route: Route): Sender {
+export function sender({ headers, tls, session, called }: SenderOptions, route: Route): Sender {
   const pool = new ConnectionPool();
 
   /** A step has no pool, since it may outlive the client that began it. */
   async function follow(template: RequestTemplate, filling: Filling, endMs: number, own: Own): Promise<Asked> {
     const { cookies, pool, hold } = own;
     const stated = {
-      ...headersFor(headers, own.ofHeaders ?? filling, sources),
-      ...headersFor(template.headers ?? {}, filling, sources),
+      ...headersFor(headers, own.ofHeaders ?? filling),
+      ...headersFor(template.headers ?? {}, filling),
     };
     const leftMs = (): number => Math.max(1, endMs - performance.now());
     const optionsFor = ({ path }: PlainRequest) => ({

@@ -32,7 +32,9 @@ test('clients share one login until its credentials are rejected, and these beco
     { login: 'POST /auth/session', headers: { token: '{login.auth.token}' } },
     ({ url, headers }, response) => {
       if (url === '/auth/session')
-        return response.setHeader('set-cookie', 'sid=c00kie; HttpOnly').end(JSON.stringify({ auth: { token } }));
+        return response
+          .setHeader('set-cookie', 'sid=c00kie; Path=/; HttpOnly')
+          .end(JSON.stringify({ auth: { token } }));
       response.writeHead(headers.token === token && headers.cookie === 'sid=c00kie' ? 201 : 401).end('{"id": 1}');
     },
   );
@@ -178,10 +180,15 @@ test.each([
   expect(await preflight()).toMatch(message);
 });
 
-test('a file without a session sends no cookies', async () => {
-  const { send } = await applicationAt({}, ({ headers }, response) =>
-    response.writeHead(headers.cookie === undefined ? 201 : 400, { 'set-cookie': 'a=1' }).end('{"id": 1}'),
-  );
+test('requests share their cookies without a login too', async () => {
+  const received: unknown[] = [];
+  const { send } = await applicationAt({}, ({ headers }, response) => {
+    received.push(headers.cookie);
+    response.writeHead(201, { 'set-cookie': 'a=1; Path=/' }).end('{"id": 1}');
+  });
 
-  expect([await send(), await send()]).toMatchObject([{ type: 'ok' }, { type: 'ok' }]);
+  await send();
+  await send();
+
+  expect(received).toEqual([undefined, 'a=1']);
 });

@@ -131,11 +131,11 @@ export class Session {
     return forms.some(({ send }) => pathOf(send.path) !== '' && pathOf(send.path) === pathOf(location));
   }
 
-  /** Takes the cookies of a response. Those of a login of one request go to every path, as in 0.2.0. */
+  /** Takes the cookies of the response to a request for this path. */
   store(cookies: Cookies, { cookies: lines = [] }: Answer, path: string): void {
-    const { login, secrets } = this.#options;
+    const { secrets } = this.#options;
     const isOfLogin = cookies !== this.#current?.cookies;
-    for (const value of cookies.store(lines, login.length === 1 ? null : path)) {
+    for (const value of cookies.store(lines, path)) {
       const shortest = isOfLogin ? shortestSecret.ofLogin : shortestSecret.ofCookie;
       if (value.length >= shortest && (isOfLogin || secrets.size < MOST_SECRETS)) secrets.add(value);
     }

@@ -5,7 +5,8 @@ type Readiness = Omit<Observation, 'node'>;
 
 /** One request in a server's own protocol. */
 export interface Ping {
-  readonly request: Uint8Array;
+  /** A function may load its encoder first. */
+  readonly request: Uint8Array | (() => Promise<Uint8Array>);
   /** Why the first bytes of the response mean "not ready", or null. */
   whyNotReady(response: string): string | null;
   /** A further request that the server needs to become ready. Its response ends the probe. */
@@ -16,14 +17,15 @@ export interface Ping {
  * Whether a TCP server is ready. `open` takes an accepted connection as the answer. A gateway accepts every connection, and resets
  * it if the server refuses, so `open-behind-gateway` waits for that.
  */
-export function probe(
+export async function probe(
   address: Listening['link'],
   by: Ping | 'open' | 'open-behind-gateway',
   withinMs: number,
 ): Promise<Readiness> {
+  const ping = typeof by === 'string' ? undefined : by;
+  const request = typeof ping?.request === 'function' ? await ping.request() : ping?.request;
   return new Promise((resolve) => {
     const socket = connect(address).setEncoding('latin1');
-    const ping = typeof by === 'string' ? undefined : by;
     const settle = (cause: string | null): void => {
       resolve(cause === null ? { answered: true } : { answered: false, cause });
       // A reset would crash a server that has no error handler on its sockets.
@@ -36,8 +38,8 @@ export function probe(
 
     socket.once('connect', () => {
       if (by === 'open') settle(null);
-      else if (ping === undefined) socket.end();
-      else socket.write(ping.request);
+      else if (request === undefined) socket.end();
+      else socket.write(request);
     });
     socket.on('data', (response: string) => {
       const followUp = ping?.followUp?.(response);

@@ -2,6 +2,7 @@ import { type Checker, FINAL_READS, type History, isNodeEvent, isPhase } from '@
 import { messageOf } from '../../cluster/bounded.ts';
 import type { ResidueFinding } from '../../cluster/residue.ts';
 import type { NodeDidNotStart } from '../../cluster/starting.ts';
+import { counted } from '../../counted.ts';
 import type { Experiment } from '../../experiment/experiment.ts';
 import { applicationPolicy, clusterPolicy, policyOf } from '../../experiment/run-policy.ts';
 import { failoverWaitMs, withHint } from '../../experiment/terms.ts';
@@ -200,10 +201,11 @@ function verdictOf(judged: readonly Judged[], findings: Findings): Pick<Judgemen
 
   const held = judged.filter(({ verdict }) => verdict === 'pass').map(({ name }) => name);
   const count = experiment.cases === undefined ? faults.length : casesIn(findings.history).filter(wasInjected).length;
-  const tested = experiment.cases === undefined ? `under ${count} verified fault` : `in ${count} case`;
+  const tested =
+    experiment.cases === undefined ? `under ${counted(count, 'verified fault')}` : `in ${counted(count, 'case')}`;
   const reason = isControlRun
     ? `control run without faults: ${held.join(', ')} hold`
-    : `${held.join(', ')} hold ${tested}${count === 1 ? '' : 's'}`;
+    : `${held.join(', ')} hold ${tested}`;
   const { inapplicable } = experiment;
   return {
     verdict: 'pass',

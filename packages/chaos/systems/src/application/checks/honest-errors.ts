@@ -8,7 +8,7 @@ import {
   operations,
   pass,
 } from '@qflow/checkers';
-import { isServed } from '@qflow/core';
+import { counted, isServed } from '@qflow/core';
 import type { Requests } from '../../http/requests.ts';
 import { isWrite, readsOf } from '../application.ts';
 import { byItem } from '../expectations.ts';
@@ -60,9 +60,9 @@ const statusOf = ({ completion }: Operation): number =>
 
 function reasonOf({ wrong, sentence }: Kind): string {
   const nouns = new Set(wrong.map((one) => (isWrite(one) ? 'write' : 'read')));
-  const noun = nouns.size === 1 ? [...nouns][0] : 'request';
+  const noun = nouns.size === 1 ? [...nouns][0]! : 'request';
   const statuses = [...new Set(wrong.map(statusOf))].sort().join(' or ');
-  return `${wrong.length} ${noun}${wrong.length === 1 ? '' : 's'} ${sentence(statuses)}`;
+  return `${counted(wrong.length, noun)} ${sentence(statuses)}`;
 }
 
 /** The requests that lie after the first of the right ones, and before the last. */

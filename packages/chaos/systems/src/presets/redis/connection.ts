@@ -1,54 +1,42 @@
-import { once } from 'node:events';
-import { connect, type Socket } from 'node:net';
+import { connectToRedis, type RedisClient, type RedisReply } from '@qflow/protocols';
 import { DriverError, NotExecuted } from '../../database/traits.ts';
 import type { Master } from './operations.ts';
-import { RefusedByRedis, type Reply, repliesIn } from './replies.ts';
 
 /** A connection to one server, which executes operations only while it is the master. */
 export class RedisConnection implements Master {
-  readonly #socket: Socket;
+  readonly #client: RedisClient;
   readonly #confirmedBy: number;
-  #received = Buffer.alloc(0);
-  #pending:
-    | { readonly count: number; resolve(replies: readonly Reply[]): void; reject(error: Error): void }
-    | undefined;
   /** The timeout of the current operation. */
   withinMs = 0;
 
   /** @param confirmedBy replicas that have to confirm each change */
-  static async open(address: { readonly host: string; readonly port: number }, confirmedBy: number) {
-    // An attempt that the pool has given up on must not keep the process alive.
-    const socket = connect({ ...address, noDelay: true }).unref();
-    await once(socket, 'connect');
-    return new RedisConnection(socket, confirmedBy);
+  static async open({ host, port }: { readonly host: string; readonly port: number }, confirmedBy: number) {
+    return new RedisConnection(await connectToRedis(host, port), confirmedBy);
   }
 
-  private constructor(socket: Socket, confirmedBy: number) {
-    this.#socket = socket;
+  private constructor(client: RedisClient, confirmedBy: number) {
+    this.#client = client;
     this.#confirmedBy = confirmedBy;
-    socket.on('error', (error) => this.#pending?.reject(error));
-    socket.on('end', () => socket.destroy(new DriverError('the connection was closed', 'reset')));
-    socket.on('data', (part) => this.#receive(part));
   }
 
-  /** The pool discards a connection after an error. */
-  on(event: 'error', listener: () => void): void {
-    this.#socket.on(event, listener);
+  /** The pool discards a connection after an error, and each error closes the socket. */
+  on(_event: 'error', listener: () => void): void {
+    this.#client.socket.on('close', listener);
   }
 
   close(): void {
-    this.#socket.destroy(new DriverError('the connection was closed', 'reset'));
+    this.#client.socket.destroy();
   }
 
   /** Sends commands all at once. @throws NotExecuted where the server refuses the first */
-  async send(...commands: readonly (readonly string[])[]): Promise<readonly Reply[]> {
-    if (this.#socket.destroyed) throw new NotExecuted('the connection was closed', 'reset');
-    const replies = await new Promise<readonly Reply[]>((resolve, reject) => {
-      this.#pending = { count: commands.length, resolve, reject };
-      this.#socket.write(commands.map(encoded).join(''));
+  async send(...commands: readonly (readonly string[])[]): Promise<readonly RedisReply[]> {
+    const { socket, send } = this.#client;
+    if (socket.destroyed) throw new NotExecuted('the connection was closed', 'reset');
+    const replies = await send(commands.map((words) => words.map(asBytes))).catch(() => {
+      throw socket.errored ?? new DriverError('the connection was closed', 'reset');
     });
-    if (replies[0] instanceof RefusedByRedis) throw new NotExecuted(replies[0].text, 'status');
-    return replies;
+    if (replies[0] instanceof Error) throw new NotExecuted(replies[0].message, 'status');
+    return replies.map(asText);
   }
 
   async query<Result>(...command: string[]): Promise<Result> {
@@ -65,26 +53,12 @@ export class RedisConnection implements Master {
     if (reply === null || Number(replicas) >= this.#confirmedBy) return reply as Result;
     throw new DriverError(`confirmed by ${Number(replicas)} replicas of ${this.#confirmedBy}`, 'status');
   }
-
-  #receive(part: Buffer): void {
-    const pending = this.#pending;
-    // A server at its limit of clients sends an error unasked.
-    if (pending === undefined) {
-      this.close();
-      return;
-    }
-    this.#received = Buffer.concat([this.#received, part]);
-    try {
-      const replies = repliesIn(this.#received, pending.count);
-      if (replies === undefined) return;
-      this.#received = Buffer.alloc(0);
-      this.#pending = undefined;
-      pending.resolve(replies);
-    } catch (error) {
-      this.#socket.destroy(error as Error);
-    }
-  }
 }
 
-const encoded = (words: readonly string[]): string =>
-  `*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`;
+/** The client takes and gives bytes as Latin-1, while operations have text. */
+const asBytes = (text: string): string => Buffer.from(text).toString('latin1');
+
+function asText(reply: RedisReply): RedisReply {
+  if (Array.isArray(reply)) return reply.map(asText);
+  return typeof reply === 'string' ? Buffer.from(reply, 'latin1').toString() : reply;
+}

@@ -36,16 +36,17 @@ const as = (role: string, value: string): string => `+${value}\r\n*1\r\n+${role}
 
 test('a read passes over a replica, whose data may be stale, and the client stays with the master', async () => {
   const first = await nodeWith(as('slave', 'old'), as('master', 'promoted'));
-  const client = await clientAt(redis().target, [first, await nodeWith(as('master', 'a'), as('master', 'b'))]);
+  const client = await clientAt(redis().target, [first, await nodeWith(as('master', 'a'), as('master', 'ü'))]);
   const read = () => client.apply({ f: 'read', key: 'r1', value: null }, 60_000);
 
-  expect([await read(), await read()]).toEqual(['a', 'b'].map((value) => ({ type: 'ok', value, node: 'n2' })));
+  expect([await read(), await read()]).toEqual(['a', 'ü'].map((value) => ({ type: 'ok', value, node: 'n2' })));
 });
 
 test.each([
   [['-READONLY replica\r\n:0\r\n'], { type: 'ok', node: 'n2' }],
   [['+OK\r\n:0\r\n'], { type: 'info', cause: 'status', node: 'n1' }],
   [[], { type: 'info', cause: 'reset', node: 'n1' }],
+  [['HTTP/1.1 400 Bad Request\r\n'], { type: 'info', error: expect.stringContaining('no reply of Redis begins') }],
 ])('a write goes to the next node only after a refusal: %j', async (replies, outcome) => {
   const nodes = [await nodeWith(...replies), await nodeWith('+OK\r\n:1\r\n')];
   const client = await clientAt(redis({ confirmedBy: 1 }).target, nodes);

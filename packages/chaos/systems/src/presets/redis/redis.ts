@@ -9,7 +9,6 @@ import { termsSchema, type WrittenTerms } from '../../system/terms.ts';
 import { clusterTarget } from '../cluster-target.ts';
 import { RedisConnection } from './connection.ts';
 import { redisOperations } from './operations.ts';
-import { RefusedByRedis } from './replies.ts';
 import { install, SERVER, withSentinel } from './server.ts';
 
 export interface RedisOptions extends WrittenTerms {
@@ -81,8 +80,8 @@ async function observe(
 ): Promise<Omit<Observation, 'node'>> {
   const [place, size] = [nodes[index]!, nodes.length];
   const replies = await connection.send(['INFO'], ['PUBSUB', 'NUMSUB', '__sentinel__:hello']);
-  const refusal = replies.find((reply) => reply instanceof RefusedByRedis);
-  if (refusal !== undefined) return { answered: false, cause: refusal.text };
+  const refusal = replies.find((reply) => reply instanceof Error);
+  if (refusal !== undefined) return { answered: false, cause: refusal.message };
   const [said, [, watching] = []] = replies as [string, readonly unknown[]];
   const field = (wanted: string): string | undefined => new RegExp(`^${wanted}:(.*)\r$`, 'm').exec(said)?.[1];
   const isMaster = field('role') === 'master';
