@@ -118,7 +118,6 @@ const hostLibraries = [
   '@chainsafe/',
   'hono',
   '@hono/',
-  'prom-client',
   'classic-level',
   '@ipld/',
   'ipfs-unixfs',

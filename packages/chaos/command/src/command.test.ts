@@ -1,13 +1,4 @@
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import fs, { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { agreement } from '@qflow/checkers';
@@ -16,7 +7,7 @@ import { processes, simulation } from '@qflow/environments';
 import type { Catalogues } from '@qflow/runner';
 import type { EndingSignal, Io } from '@qflow/runner/terminal';
 import { qflow } from '@qflow/targets';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { main } from './command.ts';
 
 let place: string;
@@ -352,14 +343,19 @@ test('a run writes a result that its schema allows, the history and undo journal
 test('a full disk costs the results, and a pass that nobody can look into: one line says so', async () => {
   mkdirSync(join(place, 'out'));
   writeFileSync(join(place, 'out/result.json'), '{}');
-  // Where it is written before it takes its name.
-  symlinkSync('/dev/full', join(place, 'out/result.json.part'));
+  const { renameSync } = fs;
+  const fullDisk = vi
+    .spyOn(fs, 'renameSync')
+    .mockImplementation((from, to) =>
+      String(to).endsWith('result.json') ? writeFileSync('/dev/full', 'x') : renameSync(from, to),
+    );
+  onTestFinished(() => fullDisk.mockRestore());
   const { exitCode, out, error } = await ran('run nodes/leader-failure --env simulation --seed 42 --out out');
 
   expect(out).toContain('1 of 1 passed');
   expect(error).toMatch(/^qflow-chaos: \S+result\.json cannot be written: ENOSPC: no space left on device, write\n$/);
   expect(exitCode).toBe(3);
-  expect(existsSync(join(place, 'out/result.json.part'))).toBe(false);
+  expect(fs.readdirSync(join(place, 'out')).filter((name) => name.startsWith('result.json'))).toEqual([]);
 });
 
 test('the same seed gives the same simulated run', async () => {

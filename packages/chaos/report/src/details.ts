@@ -1,14 +1,15 @@
-import type {
-  ChaosTestResults,
-  ExperimentResult,
-  FailurePoint,
-  LeftOut,
-  MeasuredMetric,
-  ResilientBehavior,
+import {
+  type ChaosTestResults,
+  categoriesOf,
+  counted,
+  type ExperimentResult,
+  type FailurePoint,
+  findingsIn,
+  type LeftOut,
+  type MeasuredMetric,
+  type ResilientBehavior,
 } from '@qflow/core';
-import { categoriesOf, findingsIn } from '@qflow/core';
 import { caseCounts } from './cases/coverage.ts';
-import { counted } from './quantities.ts';
 
 /** All experiments of a run, in the order of the categories. */
 export const detailsOf = (result: ChaosTestResults): readonly ExperimentResult[] =>

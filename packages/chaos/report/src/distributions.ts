@@ -1,4 +1,5 @@
 import type { ExperimentResult } from '@qflow/core';
+import { isPlainObject } from 'es-toolkit/predicate';
 import { duration } from './quantities.ts';
 
 /** Times of one kind that a check measured, in words. */
@@ -13,18 +14,16 @@ export interface DistributionLine {
  */
 export const distributionsOf = ({ checks }: ExperimentResult): readonly DistributionLine[] =>
   checks.flatMap(({ evidence }) =>
-    evidence.filter(isFields).flatMap((measured) => {
+    evidence.filter(isPlainObject).flatMap((measured) => {
       const { kind } = measured;
       const parts = Object.entries(measured).flatMap(([what, times]) =>
-        isFields(times) && typeof times.n === 'number' && 'medianMs' in times ? [inWords(what, times)] : [],
+        isPlainObject(times) && typeof times.n === 'number' && 'medianMs' in times ? [inWords(what, times)] : [],
       );
       return typeof kind === 'string' && parts.length > 0 ? [{ kind, text: parts.join('; ') }] : [];
     }),
   );
 
 type Fields = Readonly<Record<string, unknown>>;
-const isFields = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 function inWords(what: string, { n, meanMs, interval95, medianMs }: Fields): string {
   const [from, to]: readonly unknown[] = Array.isArray(interval95) ? interval95 : [];

@@ -44,15 +44,5 @@ export const interval = (metric: MeasuredMetric): string =>
     ? ''
     : `${quantity(metric.interval[0], metric.unit)} … ${quantity(metric.interval[1], metric.unit)}`;
 
-/** `1 outage`, `1,200 requests`. */
-export const counted = (count: number, noun: string): string =>
-  `${count.toLocaleString('en-US')} ${noun}${count === 1 ? '' : 's'}`;
-
 /** `2026-12-22 04:18 UTC`: the same for all readers, wherever they are. */
 export const dateOf = (time: string): string => time.replace(/^(\d{4}-\d\d-\d\d)T(\d\d:\d\d).*Z$/, '$1 $2 UTC');
-
-export function medianOf(values: readonly number[]): number {
-  const sorted = [...values].sort((one, other) => one - other);
-  const middle = (sorted.length - 1) / 2;
-  return (sorted[Math.floor(middle)]! + sorted[Math.ceil(middle)]!) / 2;
-}

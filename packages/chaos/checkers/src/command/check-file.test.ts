@@ -63,7 +63,7 @@ test.each([
   ['no-such-file', undefined, 'there is no such file'],
   ['text', 'hello\n', 'line 1: not JSON: hello'],
   ['half.gz', gzipSync(good).subarray(0, 30), 'broken gzip: unexpected end of file'],
-  ['bytes', new Uint8Array([0x7b, 0xff, 0xfe, 0x0a]), 'line 1: not UTF-8 text'],
+  ['bytes', new Uint8Array([0x7b, 0xff, 0xfe, 0x0a]), 'line 1: not UTF-8 text; save it as UTF-8'],
   ['order', linesOf('1 invoke read').repeat(2), 'line 2: index 0 does not follow 0; number the events upwards'],
 ])('refuses %s', async (name, content, problem) => {
   const file = content === undefined ? join(folder, name) : await written(name, content);

@@ -6,7 +6,6 @@ import { ednHistory } from '../history/edn.ts';
 import type { History } from '../history/history.ts';
 import { isLog, logHistory } from '../history/log.ts';
 import { MalformedHistory } from '../history/malformed.ts';
-import { inUtf8 } from './encoding.ts';
 
 /**
  * Reads a history from a file of JSON, EDN or lines as Jepsen prints them, plain or compressed by gzip; `-` is the
@@ -25,8 +24,9 @@ export async function readPieces(bytes: AsyncIterable<Buffer>, mayGoOn: () => vo
   let isFirst = true;
   let end: CutOff | undefined;
   try {
-    for await (const chunk of inUtf8(await contentOf(bytes))) {
+    for await (const piece of await contentOf(bytes)) {
       mayGoOn();
+      const chunk = isFirst ? withoutByteOrderMark(piece) : piece;
       if (isFirst && !isBlank(chunk)) {
         isFirst = false;
         if (!isJson(chunk.toString('latin1', 0, LOOK))) pieces = [];
@@ -44,6 +44,9 @@ export async function readPieces(bytes: AsyncIterable<Buffer>, mayGoOn: () => vo
   const text = 'the compressed file ends early: what came after that is missing';
   return { ...history, notes: [...(history.notes ?? []), { about: 'torn', text }] };
 }
+
+const withoutByteOrderMark = (bytes: Buffer): Buffer =>
+  bytes.toString('utf8', 0, 3) === '\ufeff' ? bytes.subarray(3) : bytes;
 
 /** So much of a file tells what it holds. */
 const LOOK = 1 << 16;
@@ -91,7 +94,7 @@ function textOfAll(bytes: Buffer): string {
     if (textOf(bytes.subarray(at, end)) === undefined) break;
     at = end + 1;
   }
-  throw new MalformedHistory(line, 'not UTF-8 text');
+  throw new MalformedHistory(line, 'not UTF-8 text; save it as UTF-8');
 }
 
 /** Where the last sign begins that has more than one byte, if it is within the last four. */

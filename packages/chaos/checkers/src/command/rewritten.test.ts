@@ -30,11 +30,21 @@ async function verdictOf(model: string, bytes: Uint8Array): Promise<Verdict> {
 
 const plainly = (text: string): Uint8Array => Buffer.from(text);
 const ENCODINGS: readonly ((text: string) => Uint8Array)[] = [
-  ...new Array<typeof plainly>(7).fill(plainly),
+  ...new Array<typeof plainly>(8).fill(plainly),
   (text) => Buffer.from(`\ufeff${text}`),
-  (text) => Buffer.from(`\ufeff${text}`, 'utf16le'),
   (text) => gzipSync(text),
 ];
+
+test.each(['{"process":0,"type":"invoke","f":"read"}\n', '{:process 0, :type :invoke, :f :read}\n'])(
+  'a history in UTF-16 is refused: %s',
+  async (text) => {
+    const pieces = async function* () {
+      yield Buffer.from(`\ufeff${text}`, 'utf16le');
+    };
+
+    await expect(readPieces(pieces(), () => {})).rejects.toThrow('not UTF-8 text; save it as UTF-8');
+  },
+);
 
 test(
   'a history means the same however it was recorded',

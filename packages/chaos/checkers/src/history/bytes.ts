@@ -75,7 +75,7 @@ export function objectsOf(found: Recording, decode: (bytes: Uint8Array) => strin
 
   const textOf = (bytes: Uint8Array): string => {
     const text = decode(bytes);
-    if (text === undefined) throw new MalformedHistory(line, 'not UTF-8 text');
+    if (text === undefined) throw new MalformedHistory(line, 'not UTF-8 text; save it as UTF-8');
     return text;
   };
 

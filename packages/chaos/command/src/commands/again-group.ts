@@ -8,8 +8,7 @@ import {
   unitsOf,
 } from '@qflow/core';
 import { detailsOf, findingsOfRun, groupsOf } from '@qflow/report';
-
-const distinct = <Value>(all: readonly Value[]): readonly Value[] => [...new Set(all)];
+import { uniq } from 'es-toolkit/array';
 
 /** A run of one case or of a few endpoints, as `again` makes them, has seen only a part of a group. */
 const isWhole = (result: ChaosTestResults): boolean =>
@@ -27,7 +26,7 @@ function occurrencesOfGroup(id: string, results: Iterable<ChaosTestResults>): re
   return all;
 }
 
-/** The tests in which the cases of its paths have run. Undefined where the result does not tell, as up to 0.6.0. */
+/** The tests in which the cases of its paths have run. Undefined where the result does not tell. */
 function testsOf({ check, detail }: Occurrence): readonly string[] | undefined {
   const findings = findingsOf(check);
   const pairings = findings.flatMap(({ seenIn = [] }) => seenIn);
@@ -53,7 +52,7 @@ function commandOf(occurrences: readonly Occurrence[]): string {
   const tests = occurrences.map(testsOf);
   const areKnown = tests.every((names) => names?.every((name) => !name.includes('***')));
   const { replay } = occurrences[0]!.detail;
-  return replayOfEndpoints(replay, distinct(endpoints), areKnown ? distinct(tests.flatMap((names) => names!)) : []);
+  return replayOfEndpoints(replay, uniq(endpoints), areKnown ? uniq(tests.flatMap((names) => names!)) : []);
 }
 
 /**
@@ -64,7 +63,7 @@ export function commandsOfGroup(id: string, results: Iterable<ChaosTestResults>)
   const all = occurrencesOfGroup(id, results).filter(({ check }) => findingsOf(check).length > 0);
   // The shards of an experiment have ids of their own.
   const experimentOf = (detail: ExperimentResult): string => namesBehind(detail.id).join(' ');
-  return distinct(all.map(({ detail }) => experimentOf(detail))).map((name) =>
+  return uniq(all.map(({ detail }) => experimentOf(detail))).map((name) =>
     commandOf(all.filter(({ detail }) => experimentOf(detail) === name)),
   );
 }

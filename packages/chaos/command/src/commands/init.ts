@@ -30,13 +30,14 @@ export async function init(
   const project = io.workingDirectory;
   if (resources !== undefined && openapi === undefined)
     throw new Misuse('--resources', '--resources chooses from an OpenAPI document; add --openapi FILE');
+  const refusals = new Set<string>();
   const proposals = [
-    hostingOf(project, relative(dirname(path), project), compose),
+    hostingOf(project, relative(dirname(path), project), compose, refusals),
     openapi === undefined
       ? exampleRequests
       : await (await import('../init/openapi/requests.ts')).requestsOf(openapi, project, resources),
   ];
-  const text = forEditors + render(proposals, trafficOf(new Project(project)));
+  const text = forEditors + render(proposals, trafficOf(new Project(project, refusals)));
   try {
     writeFileSync(path, text, { flag: 'wx' });
   } catch (thrown) {
@@ -48,7 +49,8 @@ export async function init(
     writeFileSync(schema, schemaText(), { flag: 'wx' });
     io.out(`Wrote ${schemaFileName}, with which editors complete and check the file.\n`);
   }
-  for (const line of [...proposals.flatMap(({ found }) => found), ...marksIn(file, text)]) io.out(`${oneLine(line)}\n`);
+  for (const line of [...refusals, ...proposals.flatMap(({ found }) => found), ...marksIn(file, text)])
+    io.out(`${oneLine(line)}\n`);
   io.out(`Wrote ${file}. Review it, delete each TODO that you have settled, then:\n`);
   io.out(`  qflow-chaos run --config ${shellWord(file)} --try     send each request once, without a fault\n`);
   io.out(`  qflow-chaos run --config ${shellWord(file)} --quick   get a first verdict\n`);

@@ -1,8 +1,5 @@
-import { readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
 import { exitCodeOf, Interrupted, Misuse, parseRunFile, type RunFile } from '@qflow/core';
-import type { Catalogues } from '@qflow/runner';
-import { listen, oneRun, thisProgram, withPlugins } from '@qflow/runner';
+import { type Catalogues, listen, oneRun, readText, thisProgram, withPlugins } from '@qflow/runner';
 import type { Io } from '@qflow/runner/terminal';
 import { breachOf, comparison, moduleFor, orderOf, withModule } from '@qflow/search';
 
@@ -55,8 +52,9 @@ export async function replay(file: string, flags: ReplayFlags, io: Io, known: Ca
 export function readRunFile(file: string, { workingDirectory }: Pick<Io, 'workingDirectory'>): RunFile {
   let text: string;
   try {
-    text = readFileSync(resolve(workingDirectory, file), 'utf8');
+    text = readText(file, workingDirectory);
   } catch (thrown) {
+    if (thrown instanceof Misuse) throw thrown;
     const { code } = thrown as NodeJS.ErrnoException;
     const why = { ENOENT: 'there is no such file', EACCES: 'no permission to read it', EISDIR: 'it is a directory' };
     throw new Misuse(file, `${file}: ${why[code as keyof typeof why] ?? String(thrown)}`);

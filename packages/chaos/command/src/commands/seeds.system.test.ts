@@ -208,7 +208,7 @@ test('a search keeps its best worlds in a file, and the next one begins with the
 }, 120_000);
 
 test.each([
-  ['{"format":"qflow-chaos-corpus","formatVersion":1,"worlds":[', 'it is no JSON in UTF-8, or is cut off'],
+  ['{"format":"qflow-chaos-corpus","formatVersion":1,"worlds":[', 'it is no JSON, or is cut off'],
   ['{"name":"mine"}', 'it is no corpus'],
   ['{"format":"qflow-chaos-corpus","formatVersion":2}', 'it has version 2 of its format'],
   ['{"format":"qflow-chaos-corpus","formatVersion":1,"worlds":[{"experiment":"a"}]}', 'worlds.0.seed: '],

@@ -15,9 +15,9 @@ const folders = ['', 'backend', 'server', 'api', 'apps/api', 'apps/server', 'app
  * Proposes how the application in a folder runs.
  * @param fromFile the way from the configuration file to that folder; empty where it lies in it
  */
-export function hostingOf(root: string, fromFile: string, mayUseCompose = true): Proposal {
-  const compose = composeFileOf(new Project(root));
-  const { folder, project, framework } = applicationIn(root);
+export function hostingOf(root: string, fromFile: string, mayUseCompose = true, refusals?: Set<string>): Proposal {
+  const compose = composeFileOf(new Project(root, refusals));
+  const { folder, project, framework } = applicationIn(root, refusals);
   const images = compose?.services.map(({ image }) => image) ?? [];
   return (
     (mayUseCompose && compose && inContainers(compose, fromFile, framework !== unknownFramework)) ||
@@ -25,13 +25,13 @@ export function hostingOf(root: string, fromFile: string, mayUseCompose = true):
   );
 }
 
-export function applicationIn(root: string) {
+export function applicationIn(root: string, refusals?: Set<string>) {
   const known = folders.flatMap((folder) => {
-    const framework = frameworkOf(new Project(join(root, folder)));
+    const framework = frameworkOf(new Project(join(root, folder), refusals));
     return framework === undefined ? [] : { folder, framework };
   });
   const { folder = '', framework = unknownFramework } = known[0] ?? {};
-  return { folder, framework, project: new Project(join(root, folder)) };
+  return { folder, framework, project: new Project(join(root, folder), refusals) };
 }
 
 function asProcesses(project: Project, framework: Framework, images: readonly string[], directory: string): Proposal {

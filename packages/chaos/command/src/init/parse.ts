@@ -1,5 +1,5 @@
 import { runInNewContext } from 'node:vm';
-import { decode } from '@qflow/runner';
+import { decodeUtf8 } from '@qflow/runner';
 import { parse } from 'yaml';
 
 export type Fields = Readonly<Record<string, unknown>>;
@@ -10,7 +10,8 @@ export const fieldsOf = (value: unknown): Fields =>
 export const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 export const stringOf = (value: unknown): string => (typeof value === 'string' ? value : '');
 
-export const textOf = (bytes: Buffer): string => decode(bytes).replace(/\r\n?/g, '\n');
+/** @throws Misuse for bytes that are no UTF-8 */
+export const textOf = (bytes: Buffer, file: string): string => decodeUtf8(bytes, file).replace(/\r\n?/g, '\n');
 
 /** Interrupts synchronous work, which a small pattern or a few nested anchors can make endless. @throws Error */
 export const within = <Value>(timeoutMs: number, work: () => Value): Value =>

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { Misuse } from '@qflow/core';
 import { textOf } from './parse.ts';
 
 const MOST_FILES = 20_000;
@@ -8,13 +9,16 @@ const LARGEST_FILE_BYTES = 1_000_000;
 const skipped =
   /^(\..*|node_modules|vendor|venv|env|site-packages|dist|build|target|tests?|__\w+__|e2e|spec|docs?|examples?|static|public|chaos-results)$/;
 
-/** A folder that `init` reads, and never runs. An unreadable file counts as empty. */
+/** A folder that `init` reads, and never runs. An unreadable file counts as empty, since a guess can do without it. */
 export class Project {
   readonly root: string;
+  /** A line for each file that was read and is no UTF-8. The folders of a project share them. */
+  readonly refusals: Set<string>;
   #files: readonly string[] | undefined;
 
-  constructor(root: string) {
+  constructor(root: string, refusals = new Set<string>()) {
     this.root = root;
+    this.refusals = refusals;
   }
 
   /** The first of these paths that exists. */
@@ -27,9 +31,10 @@ export class Project {
       try {
         const stats = statSync(path);
         return stats.isFile() && stats.size <= LARGEST_FILE_BYTES
-          ? textOf(readFileSync(path)).replaceAll('\u00a0', ' ')
+          ? textOf(readFileSync(path), path).replaceAll('\u00a0', ' ')
           : '';
-      } catch {
+      } catch (thrown) {
+        if (thrown instanceof Misuse) this.refusals.add(thrown.message);
         return '';
       }
     };

@@ -1,4 +1,5 @@
 import type { DirectedLink } from '@qflow/core';
+import { escapeRegExp } from 'es-toolkit/string';
 import type { Model, ModelService } from './model.ts';
 import type { ComposeDescription } from './schema.ts';
 
@@ -89,9 +90,7 @@ export function mentionsOf(
   caller: ModelService,
 ) {
   const aliases = Object.values(networks).flatMap((network) => network?.aliases ?? []);
-  const hosts = [name, container_name ?? name, hostname ?? name, ...aliases]
-    .map((host) => host.replace(/\W/g, '\\$&'))
-    .join('|');
+  const hosts = [name, container_name ?? name, hostname ?? name, ...aliases].map(escapeRegExp).join('|');
   const pattern = new RegExp(
     `(?<url>[a-z][\\w+]*://(?:[^\\s/]*@)?(?:${hosts})(?::(?<urlPort>\\d+))?(?![\\w.:@-])[^\\s,"']*)` +
       `|(?<![\\w./-])(?:${hosts}):(?<port>\\d+)\\b|(?:host|server|addr)\\w*[= ](?:${hosts})(?![\\w.:-])`,

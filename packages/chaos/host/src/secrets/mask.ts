@@ -1,3 +1,4 @@
+import { escapeRegExp } from 'es-toolkit/string';
 import { withoutCards } from './cards.ts';
 import { decoded, isSecretField, isWord, looksGenerated } from './credentials.ts';
 import { sentence } from './document.ts';
@@ -139,7 +140,7 @@ function labelOf(credential: string): string {
 /** @param everywhere the others are plain words, which stay in the path of a route */
 function replacing(credentials: readonly string[], everywhere = credentials): (text: string) => string {
   const sources = credentials.map((one) => {
-    const literal = one.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+    const literal = escapeRegExp(one);
     if (!isWord(one)) return literal;
     const outsideRoutes =
       everywhere.includes(one) || !/^[a-z-]+$/i.test(one) ? '' : `(?<!${METHOD} /[\\w/*{}.-]{0,256})`;

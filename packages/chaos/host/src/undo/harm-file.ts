@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { rename, rm, writeFile } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import type { HarmFile } from '@qflow/core';
+import { writeWholeFile } from './whole-file.ts';
 
 /** What is written down for a node to do to itself; nothing where there is no file. */
 export const readHarmFile = (path: string): HarmFile =>
@@ -12,8 +13,7 @@ export async function writeHarmFile(path: string, harm: HarmFile): Promise<void>
     await rm(path, { force: true });
     return;
   }
-  await writeFile(`${path}.part`, JSON.stringify(harm), { mode: 0o600 });
-  await rename(`${path}.part`, path);
+  await writeWholeFile(path, harm);
 }
 
 /** Takes one harm out of a file, or the file away where none is named. False when it is not there. */

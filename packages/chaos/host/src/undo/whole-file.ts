@@ -2,7 +2,10 @@ import { mkdir, open, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { syncDirectory } from './synced-lines.ts';
 
-/** Writes a small file of the owner's own, durable before it resolves; readers see the whole of it or none. */
+/**
+ * Writes a small file of the tool's state, durable before it resolves; readers see the whole of it or none.
+ * Root writes these into the folders of other accounts too. There write-file-atomic would follow a planted link to any file.
+ */
 export async function writeWholeFile(path: string, value: unknown, mode = 0o600): Promise<void> {
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
   const temporary = `${path}.${process.pid}.part`;

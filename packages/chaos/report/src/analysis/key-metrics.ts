@@ -1,7 +1,8 @@
-import type { ChaosTestResults, ExperimentResult } from '@qflow/core';
+import { type ChaosTestResults, counted, type ExperimentResult } from '@qflow/core';
+import { median } from 'es-toolkit/math';
 import * as z from 'zod';
 import { detailsOf, failurePointsOf } from '../details.ts';
-import { counted, duration, measured, medianOf } from '../quantities.ts';
+import { duration, measured } from '../quantities.ts';
 
 /** `atLeast` stands in for a value that is only known to be greater. `n` counts the samples. `underFaultsMs` is the rest of the downtime. */
 export const readingSchema = z.object({
@@ -117,7 +118,7 @@ function downtime(details: readonly ExperimentResult[]): Reading {
 
 function medianDegradation(details: readonly ExperimentResult[]): Reading {
   const ratios = details.flatMap(({ metrics }) => metrics.degradation?.value ?? []);
-  return { value: ratios.length === 0 ? null : medianOf(ratios), n: ratios.length };
+  return { value: ratios.length === 0 ? null : median(ratios), n: ratios.length };
 }
 
 const isAboutData = ({ category }: { readonly category?: string | undefined }): boolean =>

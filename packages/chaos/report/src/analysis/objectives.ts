@@ -1,7 +1,7 @@
-import type { ChaosTestResults, ExperimentResult } from '@qflow/core';
+import { type ChaosTestResults, counted, type ExperimentResult } from '@qflow/core';
 import * as z from 'zod';
 import { detailsOf, failurePointsOf, verifiedFaults } from '../details.ts';
-import { counted, duration, measured } from '../quantities.ts';
+import { duration, measured } from '../quantities.ts';
 
 /** A time that one experiment measured. */
 interface Finding {

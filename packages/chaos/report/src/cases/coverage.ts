@@ -1,5 +1,4 @@
-import { type CaseResult, type ExperimentResult, wasInjected } from '@qflow/core';
-import { counted } from '../quantities.ts';
+import { type CaseResult, counted, type ExperimentResult, wasInjected } from '@qflow/core';
 
 export const outcomeWords: Readonly<Record<CaseResult['outcome'], string>> = {
   held: 'passed',

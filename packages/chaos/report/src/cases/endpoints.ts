@@ -1,6 +1,7 @@
 import {
   type ChaosTestResults,
   type CheckResult,
+  counted,
   type EndpointResult,
   type ExperimentResult,
   findingsOf,
@@ -10,7 +11,6 @@ import {
   wasInjected,
 } from '@qflow/core';
 import { detailsOf } from '../details.ts';
-import { counted } from '../quantities.ts';
 
 const skipWords: Readonly<Record<string, string>> = {
   skip: 'skipped',

@@ -1,5 +1,6 @@
 import {
   type ChaosTestResults,
+  counted,
   type EndpointResult,
   failsRun,
   hasVerdict,
@@ -10,7 +11,6 @@ import {
 } from '@qflow/core';
 import { detailsOf, worstFirst } from '../details.ts';
 import { findingsOfRun, levelCounts } from '../findings/wording.ts';
-import { counted } from '../quantities.ts';
 
 const words = {
   pass: 'Passed',

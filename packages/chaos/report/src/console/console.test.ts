@@ -119,6 +119,10 @@ test('the status line keeps within its width and carries no control character, w
   );
 });
 
+test('a joined emoji takes two columns, and a half-width katakana one', () => {
+  expect([widthOf('👨‍👩‍👧'), widthOf('ｱｲｳｴ')]).toEqual([2, 4]);
+});
+
 test('wrapping loses no character but spaces', () => {
   fc.assert(
     fc.property(fc.string(), fc.integer({ min: 2, max: 40 }), (text, width) => {

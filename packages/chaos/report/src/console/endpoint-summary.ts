@@ -1,11 +1,11 @@
-import { type ChaosTestResults, ENDPOINTS_TESTED, type ExperimentResult, type LeftOut } from '@qflow/core';
+import { type ChaosTestResults, counted, ENDPOINTS_TESTED, type ExperimentResult, type LeftOut } from '@qflow/core';
 import picocolors from 'picocolors';
 import { endpointGaps } from '../cases/endpoints.ts';
 import { overviewOf } from '../cases/overview.ts';
 import { detailsOf, partsLeftOut } from '../details.ts';
 import { staleAcceptances } from '../findings/acceptances.ts';
 import { findingsOfRun, ofCaseIn } from '../findings/wording.ts';
-import { counted, duration } from '../quantities.ts';
+import { duration } from '../quantities.ts';
 import { capital, readable } from '../story/wording.ts';
 import type { EntryOptions } from './entry.ts';
 import { findingLines } from './findings.ts';

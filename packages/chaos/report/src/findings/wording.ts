@@ -1,6 +1,7 @@
 import {
   type CaseFinding,
   type ChaosTestResults,
+  counted,
   type Finding,
   type FindingWithEvidence,
   type Frame,
@@ -10,7 +11,6 @@ import {
   levels,
 } from '@qflow/core';
 import { detailsOf } from '../details.ts';
-import { counted } from '../quantities.ts';
 import { groupsOf } from './groups.ts';
 
 /** From the checks, since `findings` has no evidence and older results lack it. */

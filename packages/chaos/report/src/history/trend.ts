@@ -1,6 +1,6 @@
 import type { ChaosVerdict } from '@qflow/core';
+import { median } from 'es-toolkit/math';
 import { headlines } from '../details.ts';
-import { medianOf } from '../quantities.ts';
 import { holm, rankSumTest } from './rank-tests.ts';
 import { areComparable, type RunRecord } from './record.ts';
 
@@ -91,7 +91,7 @@ function changesIn(outcomes: readonly Outcome[]): readonly Change[] {
       before.map((value) => sign * value),
       later.map((value) => sign * value),
     );
-    const typical = what === 'failures' ? meanOf : medianOf;
+    const typical = what === 'failures' ? meanOf : median;
     return [{ what, before: typical(before), later: typical(later), probability }];
   });
 }

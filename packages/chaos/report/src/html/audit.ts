@@ -1,4 +1,4 @@
-import type { ChaosTestResults, ExperimentResult } from '@qflow/core';
+import { type ChaosTestResults, counted, type ExperimentResult } from '@qflow/core';
 import { type Assessment, type Objective, objectivesOf } from '../analysis/objectives.ts';
 import { type Gap, untestedIn } from '../analysis/untested.ts';
 import { caseCounts } from '../cases/coverage.ts';
@@ -10,7 +10,7 @@ import { findingsOfRun } from '../findings/wording.ts';
 import { headline } from '../headline.ts';
 import type { RunRecord } from '../history/record.ts';
 import { type Markup, markup } from '../markup.ts';
-import { counted, dateOf, duration } from '../quantities.ts';
+import { dateOf, duration } from '../quantities.ts';
 import { harmIn } from '../story/harm.ts';
 import { verdictOf } from './marks.ts';
 

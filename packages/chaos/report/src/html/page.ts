@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { ChaosTestResults, ExperimentResult } from '@qflow/core';
+import { type ChaosTestResults, counted, type ExperimentResult } from '@qflow/core';
 import { keyMetrics } from '../analysis/key-metrics.ts';
 import { resilienceScore } from '../analysis/score.ts';
 import { isOfEndpoints } from '../cases/overview.ts';
@@ -9,7 +9,6 @@ import { type RunRecord, recordOf } from '../history/record.ts';
 import { trendOf } from '../history/trend.ts';
 import { Markup, markup } from '../markup.ts';
 import { patternsForHtml } from '../patterns/tables.ts';
-import { counted } from '../quantities.ts';
 import { tightestOf } from '../story/bounds.ts';
 import { capital } from '../story/wording.ts';
 import { anchorOf } from './anchor.ts';

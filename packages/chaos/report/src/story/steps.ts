@@ -1,4 +1,5 @@
 import type { CheckResult, ExperimentResult } from '@qflow/core';
+import { isPlainObject } from 'es-toolkit/predicate';
 import { shown } from './wording.ts';
 
 /** Something that the evidence shows to have happened. Times in milliseconds since the run's start. */
@@ -23,8 +24,6 @@ export interface ShownOperation {
 }
 
 type Fields = Readonly<Record<string, unknown>>;
-const isFields = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 const textOf = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined);
 
 /** The history's clock at the run's start. Simulated time begins with the run; older results do not say it of real time. */
@@ -42,7 +41,7 @@ export function stepsIn(
   const open = new Map<unknown, Fields>();
 
   for (const line of evidence) {
-    if (!isFields(line) || typeof line.time !== 'number' || line.process === 'nemesis') continue;
+    if (!isPlainObject(line) || typeof line.time !== 'number' || line.process === 'nemesis') continue;
     const atMs = (line.time - startNs) / 1e6;
     if (line.type === 'event') steps.push(saidBy(line, atMs));
     else if (line.type === 'invoke') open.set(line.process, line);
@@ -59,7 +58,7 @@ export function stepsIn(
 }
 
 function saidBy({ node, event, value }: Fields, atMs: number): Step {
-  const reason = isFields(value) ? textOf(value.reason) : undefined;
+  const reason = isPlainObject(value) ? textOf(value.reason) : undefined;
   const what = reason ?? (value === null || value === undefined ? '' : shown(value));
   const text = `said "${event}"${what === '' ? '' : `: ${what}`}`;
   return { node: String(node), text, fromMs: atMs, toMs: atMs, outcome: 'said' };

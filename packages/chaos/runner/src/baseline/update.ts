@@ -1,7 +1,8 @@
-import { existsSync, readFileSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type ChaosTestResults, lackingDamage, nameMatcher } from '@qflow/core';
-import { decode } from '../configuration/document.ts';
+import { readText } from '../configuration/read-text.ts';
+import { replaceFile } from '../results/replace-file.ts';
 import { Unwritten } from '../results/run-directory.ts';
 import { coverageAfter } from './coverage.ts';
 import { rewritten } from './document.ts';
@@ -12,11 +13,15 @@ import { baselineOf } from './read.ts';
 export function updateBaseline(file: string, result: ChaosTestResults, workingDirectory: string): string {
   // The file may have been edited during the run.
   const { entries, coverage } = baselineOf(file, true, workingDirectory)!;
-  const given = resolve(workingDirectory, file);
-  const path = existsSync(given) ? realpathSync(given) : given;
-  const text = existsSync(path) ? decode(readFileSync(path)) : '';
+  const path = resolve(workingDirectory, file);
+  const text = existsSync(path) ? readText(file, workingDirectory) : '';
   const findings = findingsAfter(entries, result);
-  replace(path, rewritten(text, { findings, ...coverageAfter(coverage, result) }));
+  const updated = rewritten(text, { findings, ...coverageAfter(coverage, result) });
+  try {
+    replaceFile(path, updated);
+  } catch (thrown) {
+    throw new Unwritten(path, thrown);
+  }
 
   const after = baselineOf(file, true, workingDirectory)!;
   const { size } = new Set(after.coverage.untested.map(({ endpoint }) => endpoint));
@@ -32,16 +37,4 @@ export function updateBaseline(file: string, result: ChaosTestResults, workingDi
     ...(grown.length === 0 ? [] : [`entries with more damage: ${grown.length}`]),
     ...(size === 0 ? [] : [`untested endpoints: ${size}`]),
   ].join('; ');
-}
-
-/** A full disk or a kill leaves the old file whole. */
-function replace(path: string, text: string): void {
-  const part = `${path}.${process.pid}.part`;
-  try {
-    writeFileSync(part, text, { flush: true });
-    renameSync(part, path);
-  } catch (thrown) {
-    rmSync(part, { force: true });
-    throw new Unwritten(path, thrown);
-  }
 }

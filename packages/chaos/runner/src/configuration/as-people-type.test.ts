@@ -36,7 +36,7 @@ services: { env: { start: [node, worker.js, 1.10], port: 8081 } }`;
     headers: { 'x-version': '2.50' },
     env: { V: '1.10', ZIP: '01234', BIG: '123456789012345678', M: '1e3', ON: 'True', HEX: '0x1F', PORT: '8080' },
     services: { env: { start: ['node', 'worker.js', '1.10'], port: 8081 } },
-    warnings: [expect.stringContaining("target.env.ON: True is passed as typed, and 0.2.0 passed true; write 'True'")],
+    warnings: [],
   });
 });
 
@@ -117,21 +117,17 @@ services:
   });
 });
 
-test('a boolean in quotes or in lower case gets no warning, and neither does a switch of the tool', () => {
-  expect(read(started("env: { A: 'True', B: false }\nrestarts: False")).warnings).toEqual([]);
-});
-
-function readVariables(text: string, lines = '', top = '') {
+function readVariables(text: string | Buffer, lines = '', top = '') {
   writeFileSync(join(directory, 'a.env'), text);
   return read(started(`envFile: a.env\n${lines}`, top));
 }
 
 test.each([
-  ['A=left#right', 'left#right'],
-  ['A=#ff8800', '#ff8800'],
-  ['A=http://127.0.0.1/app#/home # a comment', 'http://127.0.0.1/app#/home'],
+  ['A="left#right"', 'left#right'],
+  ['## a#b\nA=left # c#d', 'left'],
+  ['A="http://127.0.0.1/app#/home" # a comment', 'http://127.0.0.1/app#/home'],
   ['A= # a comment', ''],
-  ["A = 'a # b\\n'# c", 'a # b\\n'],
+  ["A = 'a # b\\n' # c", 'a # b\\n'],
   ['A="one\nB=two\\nthree"', 'one\nB=two\nthree'],
   ['A="{"a": 1}"', '{"a": 1}'],
   ['A=first\nA: last', 'last'],
@@ -142,6 +138,20 @@ test.each([
   expect([env, warnings]).toEqual([{ A }, []]);
 });
 
+test.each(['A=left#right', 'A=#ff8800', 'A="{"a": "#fff"}"', 'A=x#y # a comment'])(
+  'the line %j of an envFile is refused without its value',
+  (text) => {
+    expect(() => readVariables(text)).toThrow(
+      /^a\.env: a # would cut the value of A; quote the value, or put a space before a comment$/,
+    );
+    expect(readVariables(text, 'env: { A: own }').env).toEqual({ A: 'own' });
+  },
+);
+
+test('an envFile that is no UTF-8 is refused', () => {
+  expect(() => readVariables(Buffer.from('A=Größe', 'latin1'))).toThrow(/^a\.env is not UTF-8 text; save it as UTF-8$/);
+});
+
 test('unknown braces pass in the envFile of a service and of a fault, and not in "env"', () => {
   const service = 'services: { worker: { start: node worker.js, envFile: a.env } }';
   const fault = 'faults: { hot: { inject: a, verify: b, undo: c, envFile: a.env } }';
@@ -150,13 +160,11 @@ test('unknown braces pass in the envFile of a service and of a fault, and not in
   expect(() => readVariables('A={message}', "env: { A: '{prot}' }")).toThrow(/c\.yaml:6:\d+: .*stands for nothing/);
 });
 
-test('messages name the envFile and its line', () => {
-  expect(readVariables('A="1\n2"\n\nB ${A}\nC=${A}\nD="open').warnings).toEqual([
-    'Warning: a.env:4: this line is left out; write NAME=value',
-    'Warning: a.env:6: D keeps its quote, since none ends the value',
-    'Warning: a.env:5: C is passed as typed, with its ${…}; set it under "env"',
+test('messages name the envFile', () => {
+  expect(readVariables('A=1\nC=${A}').warnings).toEqual([
+    'Warning: a.env: C is passed as typed, with its ${…}; set it under "env"',
   ]);
-  expect(() => readVariables('\nA={db.prot}', 'services: { db: redis }')).toThrow('a.env:2: target.env.A: {db.prot}');
+  expect(() => readVariables('\nA={db.prot}', 'services: { db: redis }')).toThrow('a.env: target.env.A: {db.prot}');
 });
 
 test.each([

@@ -43,13 +43,6 @@ export function withTextAsTyped(document: Document.Parsed, source: string): unkn
   return merged(parsed, typed.toJS(), []);
 }
 
-/** The places where a program gets `True` or `FALSE`, which YAML reads as a boolean. */
-export function oddBooleansIn(parsed: unknown, said: unknown, path: Path = []): readonly Path[] {
-  if (typeof parsed === 'boolean') return String(parsed) === String(said) ? [] : [path];
-  if (typeof parsed !== 'object' || parsed === null || path.length > MAX_DEPTH) return [];
-  return Object.entries(parsed).flatMap(([key, part]) => oddBooleansIn(part, Object(said)[key], [...path, key]));
-}
-
 function merged(parsed: unknown, typed: unknown, path: Path): unknown {
   if (path.length > MAX_DEPTH) return parsed;
   const part = (value: unknown, key: string | number): unknown => merged(value, Object(typed)[key], [...path, key]);

@@ -1,10 +1,9 @@
-import { isUtf8 } from 'node:buffer';
-import { readFileSync } from 'node:fs';
-import { extname, resolve } from 'node:path';
+import { extname } from 'node:path';
 import { Misuse } from '@qflow/core';
 import { type Document, isMap, isScalar, LineCounter, parseDocument, type YAMLParseError } from 'yaml';
-import { oddBooleansIn, withTextAsTyped } from './as-typed.ts';
+import { withTextAsTyped } from './as-typed.ts';
 import { marksIn } from './from-init.ts';
+import { readText } from './read-text.ts';
 
 /** Names and places in lists, from the whole file inwards. */
 export type Path = readonly (string | number)[];
@@ -12,7 +11,6 @@ export type Path = readonly (string | number)[];
 /** A configuration file as it was read. */
 export interface ConfigurationFile {
   readonly said: unknown;
-  readonly oddBooleans: readonly Path[];
   /** It has nothing but comments and spaces. */
   readonly isEmpty: boolean;
   /** The guesses of `init` that still have their comment, with their places. */
@@ -40,10 +38,8 @@ export function openConfiguration(file: string, workingDirectory: string, label 
     throw new Misuse(file, `${place(conflictAt)}: the file has a merge conflict; resolve it, and remove its markers`);
   const broken = document.errors[0];
   if (broken !== undefined) throw new Misuse(file, `${place(broken.pos[0])}: ${inWords(broken, text)}`);
-  const said = toValue(document, file, text);
   return {
-    said,
-    oddBooleans: oddBooleansIn(document.toJS(), said),
+    said: toValue(document, file, text),
     isEmpty: document.contents === null || (isScalar(document.contents) && document.contents.value === null),
     marks: marksIn(file, text),
     placeOf: (path, isKey = false) => place(offsetOf(document, { path, isKey })),
@@ -76,20 +72,13 @@ function toValue(document: Document.Parsed, file: string, text: string): unknown
 
 function textOf(file: string, workingDirectory: string, label: string): string {
   try {
-    return decode(readFileSync(resolve(workingDirectory, file)));
+    return readText(file, workingDirectory);
   } catch (thrown) {
+    if (thrown instanceof Misuse) throw thrown;
     const { code } = thrown as NodeJS.ErrnoException;
     const why = { ENOENT: 'there is no such file', EACCES: 'no permission to read it', EISDIR: 'it is a directory' };
     throw new Misuse(label, `${label} ${file}: ${why[code as keyof typeof why] ?? String(thrown)}`);
   }
-}
-
-/** PowerShell saves UTF-16, or Windows-1252. YAML tells the first by the byte order mark, or by the zero half of the first character. */
-export function decode(bytes: Buffer): string {
-  const [first, second] = bytes;
-  if ((first === 0xff && second === 0xfe) || second === 0) return new TextDecoder('utf-16le').decode(bytes);
-  if ((first === 0xfe && second === 0xff) || first === 0) return new TextDecoder('utf-16be').decode(bytes);
-  return new TextDecoder(isUtf8(bytes) ? 'utf-8' : 'windows-1252').decode(bytes);
 }
 
 /** Where a value stands; for one that is missing, where it would. */

@@ -1,43 +1,51 @@
-import { readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { Misuse } from '@qflow/core';
+import { parse } from 'dotenv';
 import { mapPrograms, type Remarks } from './compose-forms.ts';
-import { decode, type Path } from './document.ts';
+import type { Path } from './document.ts';
 import { type Fields, isFields } from './fields.ts';
+import { readText } from './read-text.ts';
 
 interface Variable {
   readonly value: string;
-  /** `FILE:LINE`. */
-  readonly place: string;
+  readonly file: string;
+  /** The parser has taken a `#` inside the value for the start of a comment. */
+  readonly isCut: boolean;
 }
 
 type Warn = (place: string, text: string) => void;
 
 /**
  * Adds the variables of each `envFile` to the `env` beside it, which wins.
- * `places` has the line of each added variable, by its dotted path in the configuration.
+ * `places` has the file of each added variable, by its dotted path in the configuration.
  */
-export function withEnvFiles(file: Fields, directory: string, refuse: Remarks['refuse'], warn: Warn) {
+export function withEnvFiles(configuration: Fields, directory: string, refuse: Remarks['refuse'], warn: Warn) {
   function textOf(name: unknown, path: Path): string {
     if (typeof name !== 'string') return refuse(path, 'must be the path of a file, or a list of paths');
     try {
-      return decode(readFileSync(resolve(directory, name)));
+      return readText(name, directory);
     } catch (thrown) {
+      if (thrown instanceof Misuse) throw thrown;
       const { code } = thrown as NodeJS.ErrnoException;
       return refuse(path, `${name} cannot be read (${code}); paths start at this file`);
     }
   }
 
   const places = new Map<string, string>();
-  const said = mapPrograms(file, (program, path) => {
+  const said = mapPrograms(configuration, (program, path) => {
     const key = ['envFile', 'env_file'].find((one) => one in program);
     const { env = {}, keepBraces = [] } = program;
     if (key === undefined || !isFields(env)) return program;
     const { [key]: files, ...others } = program;
-    const all = [files].flat().flatMap((name) => [...variablesIn(textOf(name, [...path, key]), String(name), warn)]);
+    const all = [files].flat().flatMap((name) => variablesIn(textOf(name, [...path, key]), String(name)));
     const added = [...new Map(all)].filter(([name]) => !Object.hasOwn(env, name));
-    for (const [name, { value, place }] of added) {
-      places.set([...path, 'env', name].join('.'), place);
-      if (/\$\{\w+/.test(value)) warn(place, `${name} is passed as typed, with its \${…}; set it under "env"`);
+    for (const [name, { value, file, isCut }] of added) {
+      if (isCut)
+        throw new Misuse(
+          file,
+          `${file}: a # would cut the value of ${name}; quote the value, or put a space before a comment`,
+        );
+      places.set([...path, 'env', name].join('.'), file);
+      if (/\$\{\w+/.test(value)) warn(file, `${name} is passed as typed, with its \${…}; set it under "env"`);
     }
     // The file was written for the program, so its unknown braces are no misspelt placeholders.
     const braced = added.flatMap(([name, { value }]) => (value.includes('{') ? name : []));
@@ -50,24 +58,14 @@ export function withEnvFiles(file: Fields, directory: string, refuse: Remarks['r
   return { said, places };
 }
 
-/** `NAME=` with a value in quotes, which may span lines, or with the rest of its line. Otherwise any one line. */
-const entry =
-  /[ \t]*(?:export[ \t]+)?([\w.-]+)(?:[ \t]*=|:(?=\s))(?:[ \t]*(['"`])((?:\\\2|(?!\2)[\s\S])*)\2[ \t]*(?:#[^\n]*)?|([^\n]*))\n|[^\n]*\n/g;
-
-/** As in Compose, a `#` begins a comment only after a space. The library dotenv cuts at every `#`, and tells no lines. */
-function* variablesIn(text: string, file: string, warn: Warn): Generator<readonly [string, Variable]> {
-  let line = 1;
-  for (const [whole, name, quote, quoted = '', rest] of `${text}\n`.replace(/\r\n?/g, '\n').matchAll(entry)) {
-    const place = `${file}:${line}`;
-    line += whole.split('\n').length - 1;
-    if (name === undefined) {
-      if (!/^\s*(#|$)/.test(whole)) warn(place, 'this line is left out; write NAME=value');
-      continue;
-    }
-    const plain = rest?.replace(/\s#.*/s, '').trim();
-    // Quotes may stand around further quotes, as in "{"a": 1}".
-    const [, outer = quote, value = plain ?? quoted] = /^(['"`])(.*)\1$/s.exec(plain ?? '') ?? [];
-    if (outer === undefined && /^['"]/.test(value)) warn(place, `${name} keeps its quote, since none ends the value`);
-    yield [name, { value: outer === '"' ? value.replaceAll('\\n', '\n').replaceAll('\\r', '\r') : value, place }];
-  }
+/**
+ * dotenv ends an unquoted value at any `#`, so it reads `A=left#right` as `left`. To notice that, a second pass puts a NUL, which no
+ * variable can hold, before each `#` that follows no space. A value that then ends in NUL has been cut.
+ */
+function variablesIn(text: string, file: string): (readonly [string, Variable])[] {
+  const marked = parse(text.replace(/(?<=\S)#/g, '\0#'));
+  return Object.entries(parse(text)).map(([name, value]) => [
+    name,
+    { value, file, isCut: marked[name]?.endsWith('\0') === true },
+  ]);
 }

@@ -39,7 +39,7 @@ export function readConfiguration(
 
 /** The file with its variables and other files filled in, and with each setting in the one form that the schema knows. */
 function inPlainForm(
-  { said, placeOf, oddBooleans }: ConfigurationFile,
+  { said, placeOf }: ConfigurationFile,
   directory: string,
   variables: Io['environment'],
   warn: (line: string) => void,
@@ -52,13 +52,6 @@ function inPlainForm(
       throw new Misuse('--config', at(path, text));
     },
   };
-  for (const path of oddBooleans) {
-    const text = String(valueAt(said, path));
-    remarks.warn(
-      path,
-      `${text} is passed as typed, and 0.2.0 passed ${text.toLowerCase()}; write '${text}' or ${text.toLowerCase()}`,
-    );
-  }
   const file = withoutComposeForms(said, remarks);
   const plain = withCommandLines(file, programSearch(file, directory, variables), remarks);
   const filled = withVariables({ said: plain, placeOf }, variables, warn) as Fields;

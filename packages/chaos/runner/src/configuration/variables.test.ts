@@ -81,13 +81,12 @@ test('an error quotes no credential', () => {
   expect(() => targetWith({ start: 'TOKEN=made-up-7 store {port}' })).toThrow('TOKEN=***');
 });
 
-test.each(['\ufeffout: é', 'out: é'])('reads UTF-8 and UTF-16 in both byte orders: %j', (text) => {
-  for (const bytes of [Buffer.from(text), Buffer.from(text, 'utf16le'), Buffer.from(text, 'utf16le').swap16()]) {
-    expect(read(bytes)).toEqual({ out: 'é' });
+test.each(['\ufeffout: é', 'out: é'])('reads UTF-8, and refuses other encodings: %j', (text) => {
+  expect(read(Buffer.from(text))).toEqual({ out: 'é' });
+  for (const bytes of [Buffer.from(text, 'utf16le'), Buffer.from(text, 'latin1')]) {
+    expect(() => read(bytes)).toThrow(/^c\.yaml is not UTF-8 text; save it as UTF-8$/);
   }
 });
-
-test('reads Windows-1252', () => expect(read(Buffer.from('out: é', 'latin1'))).toEqual({ out: 'é' }));
 
 test('reads lines that end in CR, and names a no-break space', () => {
   expect(read('# A comment\rseed: 5\r')).toEqual({ seed: 5 });

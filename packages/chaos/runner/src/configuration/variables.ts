@@ -8,10 +8,16 @@ import { areCommandsAt, type Fields, isCommandAt, isFields, MAX_DEPTH } from './
 const reference = /\$(\$?)\{([A-Za-z_]\w*)(?::-([^{}]*))?\}/g;
 /** Forms that only a shell or Compose expands: `$NAME`, `${NAME-text}`, `${NAME:?text}` and their like. */
 const otherForm = /(?<![^\s=:/@,"'])\$([A-Z][A-Z0-9_]+)\b|(?<!\$)\$\{([A-Za-z_]\w*)(?:[-?+=]|:[?+=])/g;
-/** Keys of the target whose text 0.1.0 sent as it was typed. An unset variable in them is only a warning. */
-const literalKeys: ReadonlySet<unknown> = new Set([
-  ...['read', 'write', 'cas', 'ready', 'leader', 'login', 'nothing', 'mismatch'],
-  ...['headers', 'labels', 'version'],
+/** Keys of the target with requests and responses. Their text may hold a template of the server's, so an unset variable only warns. */
+const requestKeys: ReadonlySet<unknown> = new Set([
+  'read',
+  'write',
+  'cas',
+  'ready',
+  'leader',
+  'login',
+  'nothing',
+  'mismatch',
 ]);
 /** Below these keys a variable that holds digits is still text. */
 const textKeys: ReadonlySet<unknown> = new Set([
@@ -54,7 +60,7 @@ export function withVariables(
       if (fallback !== undefined) return value || fallback;
       if (value !== undefined) return value;
       const problem = `${place()}: the variable ${name} is not set`;
-      const isLiteral = env !== undefined || (path[0] === 'target' && literalKeys.has(path[1]));
+      const isLiteral = env !== undefined || (path[0] === 'target' && requestKeys.has(path[1]));
       if (!isLiteral) throw new Misuse('--config', `${problem}; set it, or write \${${name}:-default}`);
       warn(`Warning: ${problem}, so the program gets ${whole} unchanged`);
       return whole;

@@ -1,5 +1,3 @@
-import { readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
 import {
   type Experiment,
   Misuse,
@@ -9,6 +7,7 @@ import {
   type Target,
 } from '@qflow/core';
 import { qflowExtension } from '@qflow/plugin';
+import { readText } from '../configuration/read-text.ts';
 import type { RunFlags } from '../terminal/run-flags.ts';
 import { shellWord } from '../terminal/shell-word.ts';
 import { entryOf } from './other-build.ts';
@@ -194,8 +193,9 @@ function configurationIn(file: string, workingDirectory: string): RunConfigurati
   const where = `--run-configuration ${file}`;
   let said: unknown;
   try {
-    said = JSON.parse(readFileSync(resolve(workingDirectory, file), 'utf8'));
+    said = JSON.parse(readText(file, workingDirectory));
   } catch (thrown) {
+    if (thrown instanceof Misuse) throw thrown;
     const why = thrown instanceof Error ? thrown.message.replace(/\s+/g, ' ') : String(thrown);
     throw new Misuse('--run-configuration', `${where}: ${why}`);
   }

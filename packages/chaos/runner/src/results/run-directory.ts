@@ -1,9 +1,10 @@
-import { accessSync, constants, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { accessSync, constants, readdirSync, rmSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { Misuse } from '@qflow/core';
 import type { ReportFile } from '@qflow/report';
 import { activeWriter, finalFiles, printUnfinished, unfinishedFile, writtenBefore } from './earlier-run.ts';
 import { ignoreFile, ignoresItself, makeDirectory, makeIgnoredDirectory } from './ignored-directory.ts';
+import { replaceFile } from './replace-file.ts';
 
 /** Records of earlier runs outlive their results, such as in a cache of CI. */
 const ofNoRun = (name: string): boolean => name !== 'history' && name !== ignoreFile;
@@ -78,7 +79,7 @@ export function runDirectory(asked: string, workingDirectory: string, isAmongRun
       experiments.push(id);
       write({ name: unfinishedFile, content: printUnfinished(experiments) });
       const folder = join(path, id);
-      // Git shows a directory that the user or an earlier release has made, and must not show the data of stores there.
+      // Git shows a directory that the user has made, and must not show the data of stores there.
       if (ignoresItself(path)) makeDirectory(folder);
       else makeIgnoredDirectory(folder);
       return folder;
@@ -99,7 +100,7 @@ export function fileWriter(path: string): Pick<RunDirectory, 'path' | 'write'> {
       const file = join(path, name);
       try {
         makeDirectory(dirname(file));
-        writeWhole(file, content);
+        replaceFile(file, content);
       } catch (thrown) {
         throw new Unwritten(file, thrown);
       }
@@ -123,17 +124,5 @@ function nearestExisting(path: string): string {
     // Below a file nothing can exist; what may not be looked at is refused when it is written to.
     if (path === dirname(path) || !['ENOENT', 'ENOTDIR', 'EACCES'].includes(code ?? '')) throw thrown;
     return nearestExisting(dirname(path));
-  }
-}
-
-/** A name beside it first, synced, then the real one: a reader never sees half a file. */
-function writeWhole(path: string, content: string): void {
-  const temporary = `${path}.part`;
-  try {
-    writeFileSync(temporary, content, { flush: true });
-    renameSync(temporary, path);
-  } catch (thrown) {
-    rmSync(temporary, { force: true });
-    throw thrown;
   }
 }

@@ -1,8 +1,7 @@
-import type { RunConfiguration } from '@qflow/core';
+import { counted, type RunConfiguration } from '@qflow/core';
 
 /** What a configuration consists of, in a few words. */
 export function describeSize({ timeline, nodes, clients, harmMs, conditions, workload }: RunConfiguration): string {
-  const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
   const rate = workload?.options.ratePerSecond;
   return [
     counted(timeline.length, 'fault'),

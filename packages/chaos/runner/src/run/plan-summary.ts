@@ -10,6 +10,7 @@ import {
   toleranceOf,
   worstByService,
 } from '@qflow/core';
+import { uniq } from 'es-toolkit/array';
 import type { RunRequest } from '../request/request.ts';
 import { obstacleWords } from './not-run.ts';
 
@@ -56,8 +57,8 @@ function oneByOne(experiments: readonly Experiment[], request: RunRequest): read
   return experiments.map((experiment) => {
     if (experiment.cases !== undefined) return experiment.name.padEnd(column) + experiment.cases.description;
     const faults = worstSchedule(experiment, request).opportunities.map(({ entry }) => entry.fault);
-    const described = unique(faults.map(describeFault)).join('; ') || 'no fault';
-    const text = column + described.length <= WIDTH ? described : unique(faults.map(({ name }) => name)).join(', ');
+    const described = uniq(faults.map(describeFault)).join('; ') || 'no fault';
+    const text = column + described.length <= WIDTH ? described : uniq(faults.map(({ name }) => name)).join(', ');
     return experiment.name.padEnd(column) + text;
   });
 }
@@ -66,13 +67,13 @@ function bySuite(experiments: readonly Experiment[]): readonly string[] {
   const names = experiments.map(({ name }) => name.split('/'));
   const faults = experiments.flatMap(({ timeline }) => timeline.map(({ fault }) => fault.name));
   return [
-    ...unique(names.map(([suite]) => suite)).flatMap((suite) =>
+    ...uniq(names.map(([suite]) => suite)).flatMap((suite) =>
       listed(
         `${suite}/`,
         names.filter(([one]) => one === suite).map((parts) => parts.slice(1).join('/')),
       ),
     ),
-    ...listed('faults', unique(faults)),
+    ...listed('faults', uniq(faults)),
   ];
 }
 
@@ -84,9 +85,9 @@ function notRunnable(planned: readonly Planned[]): readonly string[] {
     return blocked.map(({ name, obstacle }) => `${name} — not runnable: ${obstacle.reason}`);
   const groupOf = ({ kind, elsewhere }: Obstacle): string =>
     elsewhere.length === 0 ? obstacleWords[kind] : `possible with --env ${elsewhere.join(' or ')}`;
-  const lines = unique(blocked.map(({ obstacle }) => groupOf(obstacle))).map((group) => {
+  const lines = uniq(blocked.map(({ obstacle }) => groupOf(obstacle))).map((group) => {
     const members = blocked.filter(({ obstacle }) => groupOf(obstacle) === group);
-    const reasons = unique(members.map(({ obstacle }) => obstacle.reason));
+    const reasons = uniq(members.map(({ obstacle }) => obstacle.reason));
     return `${members.length} ${group}, such as ${members[0]!.name}${reasons.length === 1 ? `: ${reasons[0]}` : ''}`;
   });
   return ['', ...labelled('not runnable', lines)];
@@ -104,7 +105,7 @@ function safety(experiments: readonly Experiment[], request: RunRequest): readon
   const beyond = experiments.filter(({ beyondTolerance }) => beyondTolerance !== undefined).length;
   const watchdog = `if the framework dies, its watchdog ${target.attached === undefined ? 'ends the cluster' : 'restores the nodes'}; if both die, run qflow-chaos recover`;
   return [
-    ...labelled('commands', [...startLines(request), ...unique(commands)]),
+    ...labelled('commands', [...startLines(request), ...uniq(commands)]),
     ...listed('at worst', worstOf(experiments, request)),
     ...labelled(
       '',
@@ -139,7 +140,7 @@ function worstOf(experiments: readonly Experiment[], request: RunRequest): reado
     })
     .map(({ service, victims }) => ({ name: service.name, size: service.nodes.length, victims }));
   const worstFirst = all.toSorted((one, other) => other.victims / other.size - one.victims / one.size);
-  return unique(all.map(({ name }) => name)).map((name) => {
+  return uniq(all.map(({ name }) => name)).map((name) => {
     const { victims, size } = worstFirst.find((one) => one.name === name)!;
     return `${victims} of ${size} nodes ${target.services === undefined ? 'at once' : `of ${name}`}`;
   });
@@ -148,9 +149,9 @@ function worstOf(experiments: readonly Experiment[], request: RunRequest): reado
 function stopsOf(experiments: readonly Experiment[], { rules, settings }: RunRequest): readonly string[] {
   if (!settings.safetyChecks) return ['nothing: safetyChecks is off'];
   const each = experiments.map((experiment) => conditionsOf(experiment, rules).map(stopLine));
-  const all = unique(each.flat());
+  const all = uniq(each.flat());
   const shared = all.filter((line) => each.every((lines) => lines.includes(line)));
-  const others = unique(all.filter((line) => !shared.includes(line)).map((line) => line.split(':')[0]));
+  const others = uniq(all.filter((line) => !shared.includes(line)).map((line) => line.split(':')[0]));
   return others.length === 0 ? shared : [...shared, `depending on the experiment: ${others.join(', ')}`];
 }
 
@@ -163,8 +164,6 @@ function listed(label: string, items: readonly string[]): readonly string[] {
   const lines = items.join(', ').match(new RegExp(`\\S.{0,${WIDTH - LABEL - 2}}(,|$)|\\S+`, 'g'));
   return labelled(label, lines ?? []);
 }
-
-const unique = <Item>(items: readonly Item[]): readonly Item[] => [...new Set(items)];
 
 export const stopLine = (condition: StopCondition): string =>
   condition.stop === 'uncared' ? describeStop(condition) : `${condition.stop}: ${describeStop(condition)}`;

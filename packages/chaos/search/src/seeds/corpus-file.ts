@@ -1,7 +1,7 @@
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { type KeptWorld, Misuse, printCorpus, worldsOfCorpus } from '@qflow/core';
-import type { RunRequest } from '@qflow/runner';
+import { type RunRequest, readText, replaceFile } from '@qflow/runner';
 
 /** The worlds that a search begins with: those of its file, or else of its target. @throws Misuse */
 export async function firstWorlds(
@@ -17,13 +17,10 @@ export async function firstWorlds(
 /** Replaces the file in one step, so that a killed process leaves it whole. @throws Misuse */
 export function writeCorpus(file: string, worlds: readonly KeptWorld[], workingDirectory: string): void {
   const path = resolve(workingDirectory, file);
-  const temporary = `${path}.${process.pid}`;
   try {
     mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(temporary, printCorpus(worlds));
-    renameSync(temporary, path);
+    replaceFile(path, printCorpus(worlds));
   } catch (thrown) {
-    if (existsSync(temporary)) rmSync(temporary);
     throw refusal(file, `it cannot be written (${codeOf(thrown)}); name a file in a place that takes it`);
   }
 }
@@ -31,9 +28,9 @@ export function writeCorpus(file: string, worlds: readonly KeptWorld[], workingD
 /** Empty where there is no such file yet. */
 function textOf(file: string, workingDirectory: string): string {
   try {
-    // Without the byte order mark that some editors add.
-    return new TextDecoder().decode(readFileSync(resolve(workingDirectory, file)));
+    return readText(file, workingDirectory);
   } catch (thrown) {
+    if (thrown instanceof Misuse) throw thrown;
     if (codeOf(thrown) === 'ENOENT') return '';
     throw refusal(file, `it cannot be read (${codeOf(thrown)}); name a file, such as corpus.json`);
   }
@@ -43,7 +40,7 @@ function jsonOf(text: string, file: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    throw refusal(file, 'it is no JSON in UTF-8, or is cut off; name a corpus that explore wrote, or a new file');
+    throw refusal(file, 'it is no JSON, or is cut off; name a corpus that explore wrote, or a new file');
   }
 }
 

@@ -1,10 +1,13 @@
 import { verdictSchema } from '@qflow/core';
 import type { RunRecord } from '@qflow/report';
+import { Counter, Gauge, Registry } from 'prom-client';
 import type { Service } from '../serve/service.ts';
 import { type Route, route } from './route.ts';
 
 /** A sample without a value is left out. */
 type Sample = readonly [value: number | boolean | null | undefined, labels?: Readonly<Record<string, string>>];
+
+type Family = Counter | Gauge;
 
 export function metricsRoute(service: Service): Route {
   const ofExperiments = service.archive.derived(experimentMetrics);
@@ -14,11 +17,15 @@ export function metricsRoute(service: Service): Route {
     path: '/metrics',
     summary: 'Get metrics in the text format of Prometheus',
     text: 'text/plain; version=0.0.4',
-    handle: () => serverMetrics(service) + ofExperiments(),
+    handle() {
+      const registry = new Registry();
+      for (const metric of [...serverMetrics(service), ...ofExperiments()]) registry.registerMetric(metric);
+      return registry.metrics();
+    },
   });
 }
 
-function serverMetrics({ store, queue, scheduler, setup }: Service): string {
+function serverMetrics({ store, queue, scheduler, setup }: Service): readonly Family[] {
   const count = (wanted: string) => store.unfinished.filter(({ status }) => status === wanted).length;
   const totals = verdictSchema.options.map((verdict): Sample => [store.totals.get(verdict) ?? 0, { verdict }]);
   const paused = setup.schedules.map(({ name }): Sample => [store.pauses.has(name), { schedule: name }]);
@@ -42,10 +49,10 @@ function serverMetrics({ store, queue, scheduler, setup }: Service): string {
       skips('inARow'),
     ),
     family('schedule_next_timestamp_seconds', 'The next time of the schedule.', next),
-  ].join('');
+  ];
 }
 
-function experimentMetrics(records: readonly RunRecord[]): string {
+function experimentMetrics(records: readonly RunRecord[]): readonly Family[] {
   // A stopped or inconclusive run must not clear an alarm on the failure before it.
   const judged = records
     .flatMap(({ experiments, startedAt }) => experiments.map((one) => ({ ...one, startedAt })))
@@ -62,16 +69,15 @@ function experimentMetrics(records: readonly RunRecord[]): string {
     each('timestamp_seconds', 'The start of the run', ({ startedAt }) => seconds(Date.parse(startedAt))),
     each('mttr_seconds', 'Mean time to recovery', ({ figures }) => seconds(figures.mttr ?? null)),
     each('availability_ratio', 'Availability', ({ figures }) => figures.availability),
-  ].join('');
+  ];
 }
 
 const seconds = (ms: number | null): number | null => (ms === null ? null : ms / 1_000);
 
-function family(suffix: string, help: string, samples: readonly Sample[]): string {
+function family(suffix: string, help: string, samples: readonly Sample[]): Family {
   const name = `qflow_chaos_${suffix}`;
-  const lines = samples.flatMap(([value = null, labels = {}]) => {
-    const pairs = Object.entries(labels).map(([label, text]) => `${label}=${JSON.stringify(text)}`);
-    return value === null ? [] : [`${name}${pairs.length > 0 ? `{${pairs.join(',')}}` : ''} ${Number(value)}\n`];
-  });
-  return `# HELP ${name} ${help}\n# TYPE ${name} ${name.endsWith('_total') ? 'counter' : 'gauge'}\n${lines.join('')}`;
+  const Kind = name.endsWith('_total') ? Counter : Gauge;
+  const metric = new Kind({ name, help, labelNames: ['verdict', 'schedule', 'experiment'], registers: [] });
+  for (const [value = null, labels = {}] of samples) if (value !== null) metric.inc(labels, Number(value));
+  return metric;
 }

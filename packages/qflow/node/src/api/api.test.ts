@@ -503,14 +503,14 @@ describe('bad input', () => {
     expect((await send('PUT', register, '{"value":"x"}', { 'content-type': 'text/plain' })).status).toBe(415);
   });
 
-  test('such as a body in another encoding is refused, and one in UTF-16 is read', async () => {
+  test('such as a body in another encoding is refused, and one in UTF-8 is read', async () => {
     const text = definition.replace('Greets', 'Grüßt');
     const create = (body: Buffer) =>
       fetch(url('/api/v1/flows'), { method: 'POST', headers: { 'content-type': 'application/yaml' }, body });
     const refused = await create(Buffer.from(text, 'latin1'));
     expect([refused.status, (await refused.json()).error.message]).toEqual([400, 'the body is no text in UTF-8']);
 
-    await create(Buffer.from(`\ufeff${text}`, 'utf16le'));
+    await create(Buffer.from(`\ufeff${text}`));
     expect(node.submitted.map(({ operation }) => operation)).toMatchObject([{ flow: { name: 'Grüßt' } }]);
   });
 

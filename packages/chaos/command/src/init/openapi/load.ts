@@ -72,10 +72,10 @@ class Reader {
     if (++this.#files > most.files) throw new Error(`has more than ${most.files} parts`);
     if (url.protocol !== this.#root.protocol || url.host !== this.#root.host)
       throw new Error(`leads to ${url.protocol}//${url.host}${url.pathname}, and no other host is followed`);
-    if (url.protocol === 'file:') return { url, text: await this.#text(createReadStream(this.#pathOf(url))) };
+    if (url.protocol === 'file:') return { url, text: await this.#text(createReadStream(this.#pathOf(url)), url) };
 
     const response = await fetch(url, { redirect: 'manual', signal: this.#deadline.signal });
-    if (response.ok && response.body !== null) return { url, text: await this.#text(response.body) };
+    if (response.ok && response.body !== null) return { url, text: await this.#text(response.body, url) };
     await response.body?.cancel();
     const location = response.headers.get('location');
     if (location !== null && redirects < most.redirects) return this.read(new URL(location, url), redirects + 1);
@@ -90,13 +90,13 @@ class Reader {
     throw new Error(`leads to ${path}, outside the project and the document's folder`);
   }
 
-  async #text(stream: AsyncIterable<Uint8Array>): Promise<string> {
+  async #text(stream: AsyncIterable<Uint8Array>, url: URL): Promise<string> {
     const chunks: Uint8Array[] = [];
     for await (const chunk of stream) {
       this.#bytes += chunk.length;
       if (this.#bytes > most.bytes) throw new Error(`is larger than ${most.bytes / 1e6} MB`);
       chunks.push(chunk);
     }
-    return textOf(Buffer.concat(chunks));
+    return textOf(Buffer.concat(chunks), basename(url.pathname));
   }
 }

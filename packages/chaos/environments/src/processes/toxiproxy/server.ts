@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import type { Address } from '../../deployment/links/link.ts';
 import { resolved } from './address.ts';
 import { ApiError, asApiError } from './api-error.ts';
-import { type MetricsWanted, metricsText } from './metrics.ts';
+import type { MetricsWanted } from './metrics.ts';
 import { Proxies } from './proxies.ts';
 import { type Answer, dispatch, routesOf } from './routes.ts';
 
@@ -45,12 +45,13 @@ export async function openProxyServer(options: ProxyServerOptions = {}): Promise
   const { port = 8474, seed = 1, host, metrics = {} } = options;
   const own = await resolved(host ?? '127.0.0.1');
   const proxies = new Proxies({ host: own, beyondLoopback: host !== undefined }, seed);
-  const routes = {
-    ...routesOf(proxies),
-    ...(metrics.proxies === true || metrics.runtime === true
-      ? { '/metrics': { GET: () => ({ status: 200, body: metricsText(metrics, proxies.all) }) } }
-      : {}),
-  };
+  const routes = { ...routesOf(proxies) };
+  if (metrics.proxies || metrics.runtime) {
+    // Only a server with metrics loads the library.
+    const { registryOf } = await import('./metrics.ts');
+    const registry = registryOf(metrics, () => proxies.all);
+    routes['/metrics'] = { GET: async () => ({ status: 200, body: await registry.metrics() }) };
+  }
 
   async function answer(request: IncomingMessage): Promise<Answer> {
     try {

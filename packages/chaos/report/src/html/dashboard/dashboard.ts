@@ -1,12 +1,11 @@
-import type { ChaosTestResults, ChaosVerdict } from '@qflow/core';
-import { wasInjected } from '@qflow/core';
+import { type ChaosTestResults, type ChaosVerdict, counted, wasInjected } from '@qflow/core';
 import { topologyOf } from '../../analysis/topology.ts';
 import { isOfEndpoints, overviewOf, partialLineOf } from '../../cases/overview.ts';
 import { detailsOf, verifiedFaults, worstFirst } from '../../details.ts';
 import { headline } from '../../headline.ts';
 import { type RunRecord, recordOf, sourceOfRun } from '../../history/record.ts';
 import { type Markup, markup } from '../../markup.ts';
-import { counted, dateOf, duration } from '../../quantities.ts';
+import { dateOf, duration } from '../../quantities.ts';
 import { targetTitle } from '../../target-title.ts';
 import { anchorOf } from '../anchor.ts';
 import { signOf } from '../marks.ts';

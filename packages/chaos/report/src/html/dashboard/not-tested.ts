@@ -1,9 +1,8 @@
-import { type ChaosTestResults, wasInjected } from '@qflow/core';
+import { type ChaosTestResults, counted, wasInjected } from '@qflow/core';
 import { untestedIn } from '../../analysis/untested.ts';
 import { isOfEndpoints } from '../../cases/overview.ts';
 import { detailsOf, partsLeftOut, suiteOf } from '../../details.ts';
 import { type Markup, markup } from '../../markup.ts';
-import { counted } from '../../quantities.ts';
 import { firstOf } from '../../story/wording.ts';
 
 /** The audit record names them all. */

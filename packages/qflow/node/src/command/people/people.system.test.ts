@@ -171,7 +171,7 @@ describe('bad input', () => {
     );
   });
 
-  test('in an encoding that nobody can tell is refused, and UTF-16 is read', async () => {
+  test('in another encoding is refused, and UTF-8 is read', async () => {
     const text = readFileSync(example, 'utf8').replace('id: order', 'id: umlaut').replace('name: Takes', 'name: Größe');
     const file = join(directory, 'umlaut.yaml');
     writeFileSync(file, text, 'latin1');
@@ -179,7 +179,7 @@ describe('bad input', () => {
       code: 2,
       errors: `qflow: ${file}:3: is no text in UTF-8: save it as UTF-8\n`,
     });
-    writeFileSync(file, `\ufeff${text}`, 'utf16le');
+    writeFileSync(file, `\ufeff${text}`);
     await qflow('create', file, ...onNode(0));
     expect((await qflow('show', 'umlaut', ...onNode(0))).printed).toContain('Größe');
   });
