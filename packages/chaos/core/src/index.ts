@@ -8,7 +8,7 @@ export {
   type Pairing,
   pairingSchema,
 } from './baseline/damage.ts';
-export { entryOfFinding, newDamageOf } from './baseline/known-damage.ts';
+export { entryOfFinding, newDamageOf } from './baseline/matching.ts';
 export { type NameMatcher, nameMatcher } from './baseline/written-names.ts';
 export { messageOf } from './cluster/bounded.ts';
 export type { CallTap, DisconnectOptions, HttpWrite, TapReading, TracedCall, Trap } from './cluster/call-tap.ts';

@@ -1,6 +1,6 @@
 import type { NodeEvent } from '@qflow/checkers';
 import type { KnownCoverage } from '../baseline/coverage.ts';
-import type { Gated } from '../baseline/known-damage.ts';
+import type { Gated } from '../baseline/matching.ts';
 import type { OfWorker } from '../cluster/environment.ts';
 import type { Capability } from '../cluster/harms/table.ts';
 import type { Healing } from '../cluster/healing.ts';

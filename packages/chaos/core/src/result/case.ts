@@ -1,6 +1,6 @@
 import { type History, isNodeEvent } from '@qflow/checkers';
 import * as z from 'zod';
-import type { Gated } from '../baseline/known-damage.ts';
+import type { Gated } from '../baseline/matching.ts';
 import type { CodePlace, Consequence } from './finding.ts';
 
 /** One fault at one call, or one race. */

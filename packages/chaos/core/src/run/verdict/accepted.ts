@@ -1,4 +1,4 @@
-import type { Gated } from '../../baseline/known-damage.ts';
+import type { Gated } from '../../baseline/matching.ts';
 import type { Experiment } from '../../experiment/experiment.ts';
 import { findingsOf } from '../../result/case.ts';
 import { byCause, idOfCause, joined } from '../../result/causes.ts';

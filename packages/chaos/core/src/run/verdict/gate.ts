@@ -1,5 +1,5 @@
 import { describeDamage } from '../../baseline/damage.ts';
-import { entryOfFinding, type Gated, newDamageOf } from '../../baseline/known-damage.ts';
+import { entryOfFinding, type Gated, newDamageOf } from '../../baseline/matching.ts';
 import { WHOLE_TRAFFIC } from '../../result/endpoint.ts';
 import { checkOfFinding } from '../../result/finding.ts';
 import type { KnownTraffic } from '../../result/known-traffic.ts';
