@@ -8,8 +8,8 @@ export {
   type Pairing,
   pairingSchema,
 } from './baseline/damage.ts';
-export { entryOfFinding, newDamageOf } from './baseline/matching.ts';
-export { type NameMatcher, nameMatcher } from './baseline/written-names.ts';
+export { endpointMatcher, matchFindings } from './baseline/matching.ts';
+export { nameMatcher } from './baseline/written-names.ts';
 export { messageOf } from './cluster/bounded.ts';
 export type { CallTap, DisconnectOptions, HttpWrite, TapReading, TracedCall, Trap } from './cluster/call-tap.ts';
 export type { Call, CallControl, CallProbe, CallProtocol, CallTraffic } from './cluster/calls.ts';

@@ -1,7 +1,19 @@
+/**
+ * Matches the findings of a run against the entries of a baseline file. The gate, the reports and `--update-baseline` all ask here.
+ *
+ * An id is not enough: other reads give the same bug another id, and a known bug may begin to do more harm. So the match is by damage.
+ * Take an entry with "wrong column in carts (total) after a race at POST /items":
+ *
+ * - A finding with that damage is known under any id, and the entry accepts it.
+ * - A finding with `total` and `count` still belongs to the entry, but `count` is new damage, so nothing accepts it.
+ * - If no finding has that damage, the entry is no longer there. It is fixed if the run has tested its paths.
+ */
 import { type Damage, lackingDamage, type Pairing } from './damage.ts';
-import type { NameMatcher } from './written-names.ts';
+import { type NameMatcher, nameMatcher } from './written-names.ts';
 
 interface Entry {
+  readonly isExpired?: true | undefined;
+  readonly endpoints?: readonly string[] | undefined;
   readonly finding?: string | undefined;
   readonly damage?: readonly Damage[] | undefined;
 }
@@ -30,7 +42,7 @@ export const newDamageOf = (
   );
 
 /** The entry that stands for a finding: that with its id, or else that with most of its damage. Other reads give it another id. */
-export function entryOfFinding<One extends Entry>(
+function entryOfFinding<One extends Entry>(
   found: Gated,
   entries: readonly One[],
   isSame?: NameMatcher,
@@ -46,4 +58,54 @@ export function entryOfFinding<One extends Entry>(
   const counts = entries.map(({ damage }) => lackingIn(damage));
   const least = Math.min(...counts);
   return least < lackingIn() ? entries[counts.indexOf(least)] : undefined;
+}
+
+/** The entry that accepts a finding by its damage. After the `until` of its own entry it fails, although others may have the same damage. */
+export function acceptingEntry<One extends Entry>(
+  found: Gated,
+  entries: readonly One[],
+  isSame?: NameMatcher,
+): One | undefined {
+  const countNew = (some: readonly One[]): number => newDamageOf(found, some, isSame).length;
+  if (countNew(entries.filter(({ isExpired }) => !isExpired)) > 0) return undefined;
+  const withDamage = entries.filter(({ damage }) => damage !== undefined);
+  const own = entryOfFinding(found, withDamage, isSame) ?? withDamage.find((one) => countNew([one]) < countNew([]));
+  return own?.isExpired ? undefined : own;
+}
+
+/** Compares the endpoints that these entries name with those of a run. */
+export const endpointMatcher = (entries: readonly Entry[], ofRun: readonly string[]): NameMatcher =>
+  nameMatcher(
+    entries.flatMap(({ damage = [], endpoints = [] }) => [
+      ...endpoints,
+      ...damage.flatMap(({ endpoint }) => endpoint ?? []),
+    ]),
+    ofRun,
+  );
+
+/** Matches all findings of a finished run. @param endpoints the names that the run gives them */
+export function matchFindings<Found extends Gated, One extends Entry>(
+  findings: readonly Found[],
+  entries: readonly One[],
+  endpoints: readonly string[],
+) {
+  const isSame = endpointMatcher(entries, endpoints);
+  const damageOfRun = findings.flatMap(({ damage = [] }) => damage);
+  return {
+    findings: findings.map((found) => {
+      const entry = entryOfFinding(found, entries, isSame);
+      const isAmong = (some: readonly One[]): boolean => newDamageOf(found, some, isSame).length === 0;
+      return {
+        ...found,
+        entry,
+        /** The entries together have all its damage. */
+        isKnown: isAmong(entries),
+        /** Its own entry has all its damage. */
+        isLikeEntry: entry !== undefined && isAmong([entry]),
+      };
+    }),
+    /** Whether the run has shown all the damage of an entry, under whichever ids. */
+    isStillThere: ({ damage }: One): boolean =>
+      damage !== undefined && lackingDamage(damage, damageOfRun, (name, written) => isSame(written, name)).length === 0,
+  };
 }

@@ -1,16 +1,38 @@
 import {
   type ChaosTestResults,
   type ExperimentResult,
+  endpointMatcher,
   endpointsOf,
+  findingsOf,
   hasVerdict,
   isInScope,
+  matchFindings,
   namesBehind,
   type Pairing,
   unitsOf,
 } from '@qflow/core';
 import { fullyTested } from '../cases/endpoints.ts';
 import { detailsOf } from '../details.ts';
-import { type AcceptEntry, matchEntries, matcherFor } from './matching.ts';
+import { findingsOfRun } from './wording.ts';
+
+/** An entry of `accept`, or of the baseline file. */
+export type AcceptEntry = NonNullable<NonNullable<ChaosTestResults['run']['audit']>['accept']>[number];
+
+const endpointNamesOf = ({ endpoints = [] }: ChaosTestResults): readonly string[] => endpoints.map(({ name }) => name);
+
+/** The findings of a run, each with the damage of all its experiments and with the entry that stands for it. */
+export function matchEntries(entries: readonly AcceptEntry[], result: ChaosTestResults) {
+  const findings = findingsOfRun(result).map((finding) => {
+    const ofCases = finding.occurrences.flatMap(({ check }) => findingsOf(check));
+    return {
+      ...finding,
+      damage: ofCases.flatMap(({ damage = [] }) => damage),
+      seenIn: ofCases.flatMap(({ seenIn = [] }) => seenIn),
+      onlyWarns: ofCases.some(({ onlyWarns }) => onlyWarns),
+    };
+  });
+  return matchFindings(findings, entries, endpointNamesOf(result));
+}
 
 /** An entry, and its use in one run. */
 export interface Acceptance extends AcceptEntry {
@@ -24,7 +46,7 @@ export interface Acceptance extends AcceptEntry {
 /** The experiments of an entry in which this run could have missed its finding. */
 export function untestedOf(entry: AcceptEntry, result: ChaosTestResults): readonly string[] {
   const { check, experiments = [], endpoints, seenIn } = entry;
-  const isSame = matcherFor([entry], result);
+  const isSame = endpointMatcher([entry], endpointNamesOf(result));
   const isTested = (detail: ExperimentResult): boolean =>
     (detail.withoutFindings ?? detail).verdict === 'pass' &&
     detail.isPartial !== true &&

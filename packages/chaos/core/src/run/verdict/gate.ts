@@ -1,5 +1,5 @@
 import { describeDamage } from '../../baseline/damage.ts';
-import { entryOfFinding, type Gated, newDamageOf } from '../../baseline/matching.ts';
+import { acceptingEntry, type Gated, newDamageOf } from '../../baseline/matching.ts';
 import { WHOLE_TRAFFIC } from '../../result/endpoint.ts';
 import { checkOfFinding } from '../../result/finding.ts';
 import type { KnownTraffic } from '../../result/known-traffic.ts';
@@ -23,11 +23,11 @@ const NO_TIME =
 export function decide(found: Gated, entries: readonly Entry[], traffic?: KnownTraffic): Decision {
   const live = entries.filter(({ isExpired }) => !isExpired);
   const lackingIn = (damage: Gated['damage'] = []) => newDamageOf({ ...found, damage }, live, traffic?.isSame);
-  const lacking = lackingIn(found.damage);
-  const entry = (lacking.length === 0 ? byDamage(found, entries, traffic) : undefined) ?? byName(found, live);
+  const entry = acceptingEntry(found, entries, traffic?.isSame) ?? byName(found, live);
   if (entry !== undefined) return { entry };
   if (traffic === undefined || newDamageOf(found, entries, traffic.isSame).length === 0) return {};
 
+  const lacking = lackingIn(found.damage);
   const cases = found.seenIn?.filter(({ damage }) => lackingIn(damage).length > 0) ?? [];
   const suite = lacking[0]?.trigger === 'race' ? 'races' : 'calls';
   const parts = cases.map((one) => traffic.untestedIn(one, suite));
@@ -39,14 +39,6 @@ export function decide(found: Gated, entries: readonly Entry[], traffic?: KnownT
     whyNew: `The baseline file lacks: ${names.slice(0, MOST_NAMED).join('; ')}${more}.${isUntested ? ` This ${parts[0]} was not tested before, so the bug may be old.` : ''}`,
     ...(isUnreached && !found.onlyWarns && { excuse: NO_TIME }),
   };
-}
-
-/** For a finding without new damage. After the `until` of its own entry it fails, although others may have the same damage. */
-function byDamage(found: Gated, entries: readonly Entry[], traffic?: KnownTraffic): Entry | undefined {
-  const all = entries.filter(({ damage }) => damage !== undefined);
-  const count = (some: readonly Entry[]): number => newDamageOf(found, some, traffic?.isSame).length;
-  const own = entryOfFinding(found, all, traffic?.isSame) ?? all.find((one) => count([one]) < count([]));
-  return own?.isExpired ? undefined : own;
 }
 
 function byName({ id }: Gated, entries: readonly Entry[]): Entry | undefined {
