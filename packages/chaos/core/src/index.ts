@@ -235,9 +235,9 @@ export {
   levelOf,
   levels,
 } from './result/finding.ts';
-export { type FindingWithEvidence, findingsIn, type Occurrence } from './result/findings.ts';
+export { type FindingWithEvidence, findingsIn, type Occurrence, selectionOf } from './result/findings.ts';
 export { KnownTraffic } from './result/known-traffic.ts';
-export { replayOf, replayOfEndpoints, wordsOfReplay } from './result/replay.ts';
+export { argumentsOfRerun, printRerun, type Rerun, type RerunSelection } from './result/replay.ts';
 export type { Progress, Reporter } from './result/reporter.ts';
 export * from './result/result.ts';
 export type { Deployments, Lease } from './run/attempts.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { type CaseFinding, type ChaosTestResults, type ExperimentResult, resultSchema } from '@qflow/core';
+import { type CaseFinding, type ChaosTestResults, type ExperimentResult, printRerun, resultSchema } from '@qflow/core';
 import { expect, test } from 'vitest';
-import { commandsOfGroup } from './again-group.ts';
+import { repeatsOfGroup } from './again-group.ts';
 
 const fixture = resultSchema.parse(
   JSON.parse(readFileSync(new URL('../../../report/fixtures/result.json', import.meta.url), 'utf8')),
@@ -38,7 +38,13 @@ function resultOf(
     ...fixture.nodeFailure.details[0]!,
     id: 'races/tests',
     verdict: 'fail',
-    replay: "qflow-chaos test races/tests --case case-a --test 'test_a' -- pytest",
+    rerun: {
+      command: 'test',
+      experiments: ['races/tests'],
+      flags: [],
+      testCommand: ['pytest'],
+      repeatsInOneCase: true,
+    },
     checks: [{ name: 'serial-order', verdict: 'fail', evidence: [...findings] }],
     endpoints: findings.map(({ id }) => ({ name: `POST /${id}`, ...outcome, paths: [path] })),
     ...keys,
@@ -49,6 +55,9 @@ function resultOf(
     networkPartition: fixture.byzantineNode,
   };
 }
+
+const commandsOfGroup = (id: string, results: ChaosTestResults[]) =>
+  repeatsOfGroup(id, results).map(({ rerun, selection }) => printRerun(rerun, selection));
 
 const [a, b, other] = [findingOf('a', 'one'), findingOf('b', 'one'), findingOf('c', 'another')];
 const ofBoth = "qflow-chaos test races/tests --endpoint 'POST /a' --endpoint 'POST /b'";
@@ -75,7 +84,14 @@ test('an earlier `again` of one case hides no member of the group, and a later w
 
 test('a written operation runs its whole experiment', () => {
   const { endpoints, tests, seenIn, ...ofOperation } = a;
-  const keys = { id: 'races/pay', replay: 'qflow-chaos run races/pay --seed 1 --case case-a' };
+  const rerun = {
+    command: 'run',
+    experiments: ['races/pay'],
+    flags: ['--seed', '1'],
+    testCommand: [],
+    repeatsInOneCase: true,
+  };
+  const keys = { id: 'races/pay', rerun };
 
   expect(commandsOfGroup('a', [resultOf([ofOperation], undefined, keys)])).toEqual([
     'qflow-chaos run races/pay --seed 1',

@@ -1,14 +1,21 @@
 import {
   type ChaosTestResults,
-  type ExperimentResult,
   findingsOf,
+  groupBy,
   namesBehind,
   type Occurrence,
-  replayOfEndpoints,
+  type Rerun,
+  type RerunSelection,
   unitsOf,
 } from '@qflow/core';
 import { detailsOf, findingsOfRun, groupsOf } from '@qflow/report';
 import { uniq } from 'es-toolkit/array';
+
+/** One run of `again`. */
+export interface Repeat {
+  readonly rerun: Rerun;
+  readonly selection: RerunSelection;
+}
 
 /** A run of one case or of a few endpoints, as `again` makes them, has seen only a part of a group. */
 const isWhole = (result: ChaosTestResults): boolean =>
@@ -43,7 +50,7 @@ function testsOf({ check, detail }: Occurrence): readonly string[] | undefined {
 }
 
 /** @param occurrences in one experiment, the latest first */
-function commandOf(occurrences: readonly Occurrence[]): string {
+function repeatsOf(occurrences: readonly Occurrence[]): readonly Repeat[] {
   const endpoints = occurrences
     .flatMap(({ check }) => findingsOf(check))
     .flatMap(({ endpoints: own = [] }) => own)
@@ -51,19 +58,18 @@ function commandOf(occurrences: readonly Occurrence[]): string {
     .map((name) => name.replace(/(?<!\*)\*(?!\*)/g, '{id}'));
   const tests = occurrences.map(testsOf);
   const areKnown = tests.every((names) => names?.every((name) => !name.includes('***')));
-  const { replay } = occurrences[0]!.detail;
-  return replayOfEndpoints(replay, uniq(endpoints), areKnown ? uniq(tests.flatMap((names) => names!)) : []);
+  const { rerun } = occurrences[0]!.detail;
+  const selection = { endpoints: uniq(endpoints), tests: areKnown ? uniq(tests.flatMap((names) => names!)) : [] };
+  return rerun ? [{ rerun, selection }] : [];
 }
 
 /**
- * The commands that run all cases of the paths on which a finding, or another one of its group, has shown. Each experiment gets one.
+ * The runs of all cases of the paths on which a finding, or another one of its group, has shown. Each experiment gets one.
  * @param results the latest first
  */
-export function commandsOfGroup(id: string, results: Iterable<ChaosTestResults>): readonly string[] {
+export function repeatsOfGroup(id: string, results: Iterable<ChaosTestResults>): readonly Repeat[] {
   const all = occurrencesOfGroup(id, results).filter(({ check }) => findingsOf(check).length > 0);
   // The shards of an experiment have ids of their own.
-  const experimentOf = (detail: ExperimentResult): string => namesBehind(detail.id).join(' ');
-  return uniq(all.map(({ detail }) => experimentOf(detail))).map((name) =>
-    commandOf(all.filter(({ detail }) => experimentOf(detail) === name)),
-  );
+  const byExperiment = groupBy(all, ({ detail }) => namesBehind(detail.id).join(' '));
+  return [...byExperiment.values()].flatMap(repeatsOf);
 }

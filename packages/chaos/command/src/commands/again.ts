@@ -1,26 +1,17 @@
-import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { type ChaosTestResults, type Finding, Misuse, resultSchema, wordsOfReplay } from '@qflow/core';
-import { readHistory, runsCompared } from '@qflow/runner/results';
+import { argumentsOfRerun, type ChaosTestResults, Misuse, printRerun, selectionOf } from '@qflow/core';
+import { findingsOfRun } from '@qflow/report';
+import { readHistory, readResult, runsCompared } from '@qflow/runner/results';
 import { exitCodes, type Io } from '@qflow/runner/terminal';
-import { commandsOfGroup } from './again-group.ts';
+import { type Repeat, repeatsOfGroup } from './again-group.ts';
 
 export interface AgainFlags {
   readonly in: string;
 }
 
-/** Undefined for a run whose result is gone, or is that of a later version. */
-function resultIn(directory: string): ChaosTestResults | undefined {
-  try {
-    return resultSchema.parse(JSON.parse(readFileSync(join(directory, 'result.json'), 'utf8')));
-  } catch {
-    return undefined;
-  }
-}
-
 function* resultsIn(directories: readonly string[]): Iterable<ChaosTestResults> {
   for (const directory of directories) {
-    const result = resultIn(directory);
+    const result = readResult(join(directory, 'result.json'));
     if (result !== undefined) yield result;
   }
 }
@@ -31,16 +22,20 @@ function storedFinding(id: string, flags: AgainFlags, io: Io) {
   if (runs.length === 0) throw new Misuse('--in', `no run was kept in ${flags.in}; name another directory with --in`);
   const directories = [...new Set(runs.map((run) => run.directory).reverse())];
   for (const [place, directory] of directories.entries()) {
-    const found = resultIn(directory)?.findings?.filter((finding) => finding.id.startsWith(id)) ?? [];
+    const path = join(directory, 'result.json');
+    const result = readResult(path);
+    const found = result ? findingsOfRun(result).filter((finding) => finding.id.startsWith(id)) : [];
     if (found.length > 1)
       throw new Misuse(id, `several findings begin with "${id}"; name one of ${found.map((one) => one.id).join(', ')}`);
-    if (found.length === 0) continue;
-    const [finding] = found as [Finding];
-    if (!/^qflow-chaos (run|test) /.test(finding.again))
-      throw new Misuse(id, `${join(directory, 'result.json')} has no command that repeats ${id}`);
-    if (finding.again.includes('***'))
+    const [finding] = found;
+    if (finding === undefined) continue;
+    const [shown] = finding.occurrences;
+    const { rerun } = shown.detail;
+    if (rerun === undefined) throw new Misuse(id, `${path} has no command that repeats ${id}`);
+    const selection = selectionOf(shown);
+    if (argumentsOfRerun(rerun, selection).some((word) => word.includes('***')))
       throw new Misuse(id, `a secret is masked in the command; put it back, and run: ${finding.again}`);
-    return { finding, results: resultsIn(directories.slice(place)) };
+    return { finding, first: { rerun, selection }, results: resultsIn(directories.slice(place)) };
   }
   throw new Misuse(id, `no result in ${flags.in} has the finding "${id}"; the summary of a run prints each id`);
 }
@@ -59,19 +54,20 @@ export async function again(
   io: Io,
   main: (words: readonly string[]) => Promise<number>,
 ): Promise<number> {
-  const { finding, results } = storedFinding(id, flags, io);
-  const commands = commandsOfGroup(finding.id, results).filter((line) => line !== finding.again);
-  const repeat = (line: string): Promise<number> => {
-    io.error(`${line}\n`);
-    return main(wordsOfReplay(line).slice(1));
+  const { finding, first, results } = storedFinding(id, flags, io);
+  const lineOf = ({ rerun, selection }: Repeat): string => printRerun(rerun, selection);
+  const others = repeatsOfGroup(finding.id, results).filter((one) => lineOf(one) !== lineOf(first));
+  const repeat = (one: Repeat): Promise<number> => {
+    io.error(`${lineOf(one)}\n`);
+    return main(argumentsOfRerun(one.rerun, one.selection));
   };
 
-  const ofCase = await repeat(finding.again);
-  if (commands.length === 0 || (ofCase !== exitCodes.done && ofCase !== exitCodes.open)) return ofCase;
+  const ofCase = await repeat(first);
+  if (others.length === 0 || (ofCase !== exitCodes.done && ofCase !== exitCodes.open)) return ofCase;
   io.error('\nThat case does not fail now, but a fix may only move a bug. All cases of its paths run next.\n');
   let exitCode: number = exitCodes.done;
-  for (const line of commands) {
-    const own = await repeat(line);
+  for (const one of others) {
+    const own = await repeat(one);
     if (own === exitCodes.failed)
       io.error(`\nThe paths of ${finding.id} still fail. The findings above tell whether by this bug or by another.\n`);
     if (own === exitCodes.open) exitCode = own;

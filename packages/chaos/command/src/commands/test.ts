@@ -1,7 +1,7 @@
 import { dirname, resolve } from 'node:path';
 import { Misuse } from '@qflow/core';
 import { type Catalogues, readConfiguration, refuseNesting } from '@qflow/runner';
-import { type Io, type RunFlags, shellWord } from '@qflow/runner/terminal';
+import type { Io, RunFlags } from '@qflow/runner/terminal';
 import { usualTestCommand } from '../init/test-command.ts';
 import { targetOfTests } from '../init/tests.ts';
 import { run } from './run.ts';
@@ -24,7 +24,7 @@ export async function test(
   const { entry: entries = [] } = given;
   if (entries.some((name) => !/\w/.test(name)))
     throw new Misuse('--entry', '--entry needs the name of a function, as in --entry shop.orders.place');
-  const ofEntries = entries.map((name) => `--entry ${shellWord(name)}`);
+  const ofEntries = entries.flatMap((name) => ['--entry', name]);
   const { config, command } =
     flags.config === undefined ? testsWithoutFile(names, typed, io) : { config: flags.config, command: typed };
   if (config === undefined) {
@@ -37,7 +37,7 @@ export async function test(
     const target = { services, tests: { ...found.tests, entries } };
     return run(
       names,
-      { ...flags, ownTests: { command, target, flags: [`--with ${stores}`, ...ofEntries] } },
+      { ...flags, ownTests: { command, target, flags: ['--with', stores, ...ofEntries] } },
       io,
       catalogues,
     );
@@ -58,7 +58,7 @@ export async function test(
   const target = { ...keys, ...(hasNewImage && { services }), tests: { ...written, ...added } };
   return run(
     names,
-    { ...flags, config, ownTests: { command, target, flags: [`--config ${shellWord(config)}`, ...ofEntries] } },
+    { ...flags, config, ownTests: { command, target, flags: ['--config', config, ...ofEntries] } },
     io,
     catalogues,
   );

@@ -62,7 +62,7 @@ export type CaseOutcome = { readonly name: string; readonly statuses: readonly n
 /** The evidence of a failed check: one cause, shown by the first case that has it. */
 export type CaseFinding = Omit<Gated, 'id'> & {
   readonly type: 'finding';
-  /** As `Finding` has them. Absent in results up to 0.3.0. */
+  /** As `Finding` has them. */
   readonly id?: string;
   readonly title?: string;
   readonly consequence?: Consequence;

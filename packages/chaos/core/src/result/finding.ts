@@ -54,7 +54,7 @@ const currentSchema = z.strictObject({
   status: z.enum(['new', 'warning', 'accepted']),
   check: z.string(),
   consequence: z.enum(consequences),
-  /** Follows from the consequence. Absent in results up to 0.5.0. */
+  /** Follows from the consequence. */
   level: z.enum(levels).optional(),
   /** Holds no value of a row or a request but the state of a job, whereas `summary` may. */
   title: z.string(),

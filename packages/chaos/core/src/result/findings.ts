@@ -1,7 +1,7 @@
 import { findingsOf } from './case.ts';
 import { byCause, idOfCause } from './causes.ts';
 import { type Consequence, consequences, type Finding, type Level, levelOf } from './finding.ts';
-import { namesCase, replayOf } from './replay.ts';
+import { firstCaseOf, printRerun, type RerunSelection } from './replay.ts';
 import type { CheckResult, ExperimentResult } from './result.ts';
 
 /** A finding in one experiment. `check` has only its evidence. */
@@ -61,6 +61,10 @@ export function findingsIn(details: readonly ExperimentResult[]): readonly Findi
   return [...byId].map(([id, found]) => findingFrom(id, found)).sort((one, other) => rank(one) - rank(other));
 }
 
+/** The case that repeats a finding. One case alone cannot repeat a failure that needs a used deployment. */
+export const selectionOf = ({ detail, check, status }: Occurrence): RerunSelection =>
+  status === 'new' && !detail.rerun?.repeatsInOneCase ? {} : firstCaseOf(findingsOf(check)[0]);
+
 function findingFrom(id: string, occurrences: FindingWithEvidence['occurrences']): FindingWithEvidence {
   const [{ detail, check, status }] = occurrences;
   const [ofCase] = findingsOf(check);
@@ -68,8 +72,6 @@ function findingFrom(id: string, occurrences: FindingWithEvidence['occurrences']
   const cure = ofCase?.cure ?? check.advice;
   // A check that only warns gives notes, and any other check gives none.
   const consequence = ofCase?.consequence ?? (status === 'warning' ? 'minor' : usual);
-  // One case alone cannot repeat a failure that needs a used deployment.
-  const needsOthers = status === 'new' && !namesCase(detail.replay);
   return {
     id,
     status,
@@ -85,7 +87,7 @@ function findingFrom(id: string, occurrences: FindingWithEvidence['occurrences']
     ...(ofCase?.excuse !== undefined && { excuse: ofCase.excuse }),
     ...(ofCase?.whyNew !== undefined && { whyNew: ofCase.whyNew }),
     ...(check.why !== undefined && { why: check.why }),
-    again: ofCase === undefined || needsOthers ? detail.replay : replayOf(detail.replay, ofCase),
+    again: ofCase && detail.rerun ? printRerun(detail.rerun, selectionOf(occurrences[0])) : detail.replay,
     occurrences,
   };
 }

@@ -1,17 +1,44 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { namesCase, replayOf } from './replay.ts';
+import { migrateResult } from './migrate.ts';
+import { argumentsOfRerun, printRerun, type Rerun } from './replay.ts';
 
-const all = "qflow-chaos test races/tests --config 'a -- b.yaml' -- npm test -- --case x";
+const rerun: Rerun = {
+  command: 'test',
+  experiments: ['races/tests'],
+  flags: ['--config', 'a -- b.yaml'],
+  testCommand: ['npm', 'test', '--', '--case', 'x'],
+  repeatsInOneCase: false,
+};
+const names = ["it's -- --case 1", '--case', '--', 'a > b $(false) `false`', 'test[ü\\]'];
 
-test.each(["it's -- --case 1", 'a > b $(false) `false`', 'test[ü\\]'])('a shell gets the test %s whole', (name) => {
-  const replay = replayOf(all, { cases: ['ab-cd'], tests: [name] });
+test.each(names)('a shell gets the test %s whole', (name) => {
+  const selection = { cases: ['ab-cd'], tests: [name] };
 
-  const words = execFileSync('sh', ['-c', `printf '%s\\n' ${replay}`], { encoding: 'utf8' }).split('\n');
+  const words = execFileSync('sh', ['-c', `printf '%s\\n' ${printRerun(rerun, selection)}`], {
+    encoding: 'utf8',
+  }).split('\n');
   expect(words.slice(4, 11)).toEqual(['a -- b.yaml', '--case', 'ab-cd', '--test', name, '--', 'npm']);
-  expect([namesCase(replay), replayOf(replay)]).toEqual([true, all]);
+  expect(words.slice(1, -1)).toEqual(argumentsOfRerun(rerun, selection));
+});
+
+const migrated = (replay: string, name = 'shop') =>
+  migrateResult({ run: { target: { name } }, suites: [{ details: [{ replay }] }] });
+
+test.each(names)('a result up to 0.6.0 gets the data of its command with the test %s', (name) => {
+  const { suites } = migrated(printRerun(rerun, { cases: ['ab-cd'], tests: [name] }));
+
+  expect(suites[0]!.details[0]!.rerun).toEqual({ ...rerun, repeatsInOneCase: true });
 });
 
 test('the words of the tests name no case', () => {
-  expect(namesCase(all)).toBe(false);
+  expect(migrated(printRerun(rerun)).suites[0]!.details[0]!.rerun).toEqual(rerun);
+});
+
+test.each(['', 'rm -r .', 'qflow-chaos halt'])('the stored command %j is never run', (replay) => {
+  expect(migrated(replay).suites[0]!.details[0]!.rerun).toBeUndefined();
+});
+
+test('a result up to 0.3.0 gets the file that describes a system without a name', () => {
+  expect(migrated(printRerun(rerun), 'own-system').run.source).toBe('a -- b.yaml');
 });

@@ -1,29 +1,53 @@
-import type { CaseFinding } from './case.ts';
+import * as z from 'zod';
 
-const word = String.raw`(?:'[^']*'|\\.|[^\s'\\])+`;
-/** The command of the tests follows the flags, and may have the same words. */
-const parts = new RegExp(String.raw`^(${word}(?: +${word})*?)( --case [\w-]+(?: --test ${word})*)?( -- .*)?$`, 's');
+/** The command that runs an experiment again, as data. `replay` and `again` of a result are its printed forms, which nothing parses. */
+export const rerunSchema = z.strictObject({
+  command: z.enum(['run', 'test']),
+  experiments: z.array(z.string()),
+  /** The words of all flags but those that select cases. */
+  flags: z.array(z.string()),
+  /** The words after `--`. */
+  testCommand: z.array(z.string()),
+  /** The failure repeats in one case, and needs no used deployment. */
+  repeatsInOneCase: z.boolean(),
+});
 
-/** The words of a replay, as a shell reads them. */
-export const wordsOfReplay = (replay: string): string[] =>
-  Array.from(replay.matchAll(new RegExp(word, 'gs')), ([written]) => written.replace(/'([^']*)'|\\(.)/gs, '$1$2'));
+export type Rerun = z.infer<typeof rerunSchema>;
 
-export const namesCase = (replay: string): boolean => parts.exec(replay)?.[2] !== undefined;
-
-const flagsFor = (flag: string, values: readonly string[] = []): string =>
-  values.map((value) => ` ${flag} '${value.replaceAll("'", "'\\''")}'`).join('');
-
-function withFlags(replay: string, flags: string): string {
-  const [, head = replay, , command = ''] = parts.exec(replay) ?? [];
-  return `${head}${flags}${command}`;
+/** The part of an experiment to run. An absent or empty list stands for all. */
+export interface RerunSelection {
+  /** Only the first is run. */
+  readonly cases?: readonly string[] | undefined;
+  readonly endpoints?: readonly string[] | undefined;
+  readonly tests?: readonly string[] | undefined;
 }
 
-/** The command of a replay for the first case of this finding, or else for all cases. */
-export function replayOf(replay: string, finding?: Pick<CaseFinding, 'cases' | 'tests'>): string {
-  const ofCase = finding?.cases[0] === undefined ? '' : ` --case ${finding.cases[0]}`;
-  return withFlags(replay, ofCase + flagsFor('--test', finding?.tests));
+const inQuotes = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
+const inQuotesIfNeeded = (word: string): string => (/^[\p{L}\p{N}_@%+=:,./-]+$/u.test(word) ? word : inQuotes(word));
+const asItIs = (word: string): string => word;
+
+function wordsOf(
+  rerun: Rerun,
+  { cases = [], endpoints = [], tests = [] }: RerunSelection,
+  ofWord = asItIs,
+  ofName = asItIs,
+) {
+  const { command, experiments, flags, testCommand } = rerun;
+  return [
+    ...[command, ...experiments, ...flags].map(ofWord),
+    ...cases.slice(0, 1).flatMap((id) => ['--case', ofWord(id)]),
+    ...endpoints.flatMap((name) => ['--endpoint', ofName(name)]),
+    ...tests.flatMap((name) => ['--test', ofName(name)]),
+    ...(testCommand.length === 0 ? [] : ['--', ...testCommand.map(ofWord)]),
+  ];
 }
 
-/** The command of a replay for all cases of these endpoints in these tests. An empty list stands for all. */
-export const replayOfEndpoints = (replay: string, endpoints: readonly string[], tests: readonly string[]): string =>
-  withFlags(replay, flagsFor('--endpoint', endpoints) + flagsFor('--test', tests));
+/** The arguments of `qflow-chaos`. */
+export const argumentsOfRerun = (rerun: Rerun, selection: RerunSelection = {}): string[] => wordsOf(rerun, selection);
+
+/** The command line, to be pasted into a POSIX shell. */
+export const printRerun = (rerun: Rerun, selection: RerunSelection = {}): string =>
+  ['qflow-chaos', ...wordsOf(rerun, selection, inQuotesIfNeeded, inQuotes)].join(' ');
+
+/** Selects the first case of a finding. */
+export const firstCaseOf = ({ cases, tests }: RerunSelection = {}): RerunSelection => ({ cases, tests });

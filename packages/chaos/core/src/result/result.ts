@@ -5,7 +5,9 @@ import { obstacleKinds } from '../experiment/obstacle.ts';
 import { caseSchema, testsSchema } from './case.ts';
 import { endpointSchema } from './endpoint.ts';
 import { findingSchema } from './finding.ts';
+import { migrateResult } from './migrate.ts';
 import { patternSchema } from './pattern.ts';
+import { rerunSchema } from './replay.ts';
 
 /** Everything a run found out, as one JSON document: `result.json`. Reports are functions of it and recompute nothing. */
 const json: z.ZodType<unknown> = z.unknown();
@@ -53,7 +55,7 @@ export const faultRecordSchema = z.strictObject({
   healedAtMs: z.number().nullable(),
   /** When the signal was sent, where the injection waited for requests to be under way. */
   signalAtMs: z.number().optional(),
-  /** When its removal began; `healedAtMs` is when that was complete. Absent in results up to 0.2.0. */
+  /** When its removal began; `healedAtMs` is when that was complete. */
   removalAtMs: z.number().optional(),
   /** Its removal started processes again. */
   isRestarted: z.literal(true).optional(),
@@ -197,7 +199,7 @@ export const detailSchema = z.strictObject({
   startNs: z.number().optional(),
   phases: z.array(phaseSchema),
   faults: z.array(faultRecordSchema),
-  /** Absent when nothing was run, and in results up to 0.2.0. */
+  /** Absent when nothing was run. */
   underFaults: underFaultsSchema.optional(),
   /** Of the suites `races` and `calls`, in place of `faults`. */
   cases: z.array(caseSchema).optional(),
@@ -244,7 +246,7 @@ export const detailSchema = z.strictObject({
   reuse: z
     .strictObject({ after: z.array(z.string()), reused: attemptSchema.optional(), fresh: attemptSchema.optional() })
     .optional(),
-  /** The kind of reason why it was not runnable. Absent in results up to 0.2.0. */
+  /** The kind of reason why it was not runnable. */
   obstacle: z.enum(obstacleKinds).optional(),
   /** Absent when the run did not get as far as its recovery. */
   liveness: livenessSchema.optional(),
@@ -266,6 +268,8 @@ export const detailSchema = z.strictObject({
   /** Relative to the run's directory. */
   artefacts: z.record(z.string(), z.string()),
   replay: z.string(),
+  /** `replay` as data. */
+  rerun: rerunSchema.optional(),
 });
 
 export const categorySchema = z.strictObject({
@@ -350,7 +354,7 @@ const auditSchema = z.strictObject({
         endpoints: z.array(z.string()).optional(),
         damage: z.array(damageSchema).optional(),
         seenIn: z.array(pairingSchema).optional(),
-        /** An earlier release has written it, so its finding may have another id now. */
+        /** Its baseline file was migrated, so its finding may have another id now. */
         isOutdated: z.literal(true).optional(),
         title: z.string().optional(),
         /** The baseline file that has it. */
@@ -360,8 +364,7 @@ const auditSchema = z.strictObject({
     .optional(),
 });
 
-/** The Zod schema of `result.json`. */
-export const resultSchema = z.strictObject({
+const storedSchema = z.strictObject({
   schemaVersion: z.literal(1),
   /** Of Qflow Chaos. */
   version: z.string(),
@@ -370,7 +373,7 @@ export const resultSchema = z.strictObject({
     seed: z.number(),
     environment: z.string(),
     target: z.strictObject({ name: z.string(), version: z.string(), digest: z.string().nullable() }),
-    /** The configuration file, module or registered name that describes the target. Absent for Qflow, and up to 0.3.0. */
+    /** The configuration file, module or registered name that describes the target. Absent for Qflow. */
     source: z.string().optional(),
     host: z.strictObject({ cores: z.int(), kernel: z.string(), load: z.number(), starvedMs: z.number() }),
     startedAt: z.string(),
@@ -388,13 +391,16 @@ export const resultSchema = z.strictObject({
   /** Suites beyond these five, in the order in which they began. Absent: none. */
   suites: z.array(categorySchema).optional(),
   summary: summarySchema,
-  /** By consequence, and the accepted ones last. Absent in results up to 0.3.0. */
+  /** By consequence, and the accepted ones last. */
   findings: z.array(findingSchema).optional(),
   /** The write endpoints of recorded traffic, the worst first. */
   endpoints: z.array(endpointSchema).optional(),
   analysis: analysisSchema.optional(),
   exitCode: z.int(),
 });
+
+/** The Zod schema of `result.json`. It reads the result of every release. */
+export const resultSchema = storedSchema.overwrite(migrateResult);
 
 export type ChaosVerdict = z.infer<typeof verdictSchema>;
 export type MeasuredMetric = z.infer<typeof metricSchema>;

@@ -28,7 +28,7 @@ interface WholeRun {
   /** In their order. One that no part holds is inconclusive, for `reason`. */
   readonly experiments: readonly Pick<
     ExperimentResult,
-    'id' | 'question' | 'expectation' | 'clusterSize' | 'reason' | 'replay'
+    'id' | 'question' | 'expectation' | 'clusterSize' | 'reason' | 'replay' | 'rerun'
   >[];
 }
 
@@ -43,7 +43,7 @@ export function mergeResults(
   const categories = parts.flatMap(({ result }) => categoriesOf(result));
 
   const finished = experiments.map((planned): FinishedExperiment => {
-    const { id, replay } = planned;
+    const { id, replay, rerun } = planned;
     const absent = unharmed({ ...planned, seed: first.run.seed, verdict: 'inconclusive' }, first.run.settings as never);
     const stored = categories.flatMap(({ details }) => details).find((detail) => detail.id === id);
     const found = stored && withAcceptedFindings(stored, rules);
@@ -51,7 +51,7 @@ export function mergeResults(
     const isOwn = ({ experiment }: { readonly experiment: string }) => experiment === id;
     return {
       suite: id.split('/')[0]!,
-      result: found ?? { ...absent.detail, startedAt, artefacts: {}, replay },
+      result: found ?? { ...absent.detail, startedAt, artefacts: {}, replay, ...(rerun && { rerun }) },
       executionMs: raw?.executionMs ?? 0,
       outcome: {
         detail: found ?? absent.detail,

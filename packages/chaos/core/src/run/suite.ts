@@ -5,7 +5,7 @@ import type { Experiment } from '../experiment/experiment.ts';
 import { rateOf } from '../experiment/terms.ts';
 import { findingsOf } from '../result/case.ts';
 import { namesBehind } from '../result/experiment-id.ts';
-import { replayOf } from '../result/replay.ts';
+import { firstCaseOf, printRerun, type Rerun } from '../result/replay.ts';
 import type { Progress, Reporter } from '../result/reporter.ts';
 import type { ChaosTestResults, ExperimentResult } from '../result/result.ts';
 import { type AlertChannel, alertsOf } from '../safety/alert.ts';
@@ -40,10 +40,10 @@ export interface SuiteOptions extends Omit<RunnerOptions, 'onProgress'> {
   readonly alerts?: readonly AlertChannel[];
   /** Not runnable counts as inconclusive in the exit code. */
   readonly strict?: boolean;
-  /** Flags beside seed, environment and settings without which the replay command would run something else. */
+  /** The words of the flags beside seed, environment and settings without which the replay command would run something else. */
   readonly replayFlags?: readonly string[];
-  /** The words after `--` of `qflow-chaos test`, quoted. Empty: its file has the command. */
-  readonly testCommand?: string | undefined;
+  /** The words after `--` of `qflow-chaos test`. Empty: its file has the command. */
+  readonly testCommand?: readonly string[] | undefined;
   /** The file or name that describes the target, for the result. */
   readonly source?: string | undefined;
   /** How many experiments run at once, each on a deployment of its own. Default: one. */
@@ -192,20 +192,25 @@ export class ChaosTestSuite {
       ...(experiment.cases?.isBounded && { isBounded: true }),
       startedAt,
       artefacts: { ...artefacts },
-      replay: this.#replay(outcome.detail),
+      ...this.#replay(outcome.detail),
     };
     return { suite: suiteOf(experiment), result, outcome, executionMs: place.monotonicMs() - startMs };
   }
 
   /** The command that runs this experiment again with the same seed and settings. */
-  #replay({ id: name, verdict, checks, reuse }: ExperimentOutcome['detail']): string {
+  #replay({ id, verdict, checks, reuse }: ExperimentOutcome['detail']): Pick<ExperimentResult, 'replay' | 'rerun'> {
     const { environment, seed, settings, replayFlags = [], testCommand } = this.#options;
-    const flags = [`--env ${environment.name}`, `--seed ${seed}`, ...replayFlags, ...flagsOf(settings)];
-    if (verdict === 'fail' && reuse !== undefined && reuse.fresh?.verdict !== 'fail')
-      return `qflow-chaos run ${[...reuse.after, name, ...flags].join(' ')}`;
-    const words = [...namesBehind(name), ...flags].join(' ');
-    const command = testCommand === undefined ? `run ${words}` : `test ${words}${testCommand && ` -- ${testCommand}`}`;
-    return replayOf(`qflow-chaos ${command}`, checks.flatMap(findingsOf)[0]);
+    const needsEarlierOnes = verdict === 'fail' && reuse !== undefined && reuse.fresh?.verdict !== 'fail';
+    const finding = needsEarlierOnes ? undefined : checks.flatMap(findingsOf)[0];
+    const ofTests = needsEarlierOnes ? undefined : testCommand;
+    const rerun: Rerun = {
+      command: ofTests === undefined ? 'run' : 'test',
+      experiments: needsEarlierOnes ? [...reuse.after, id] : [...namesBehind(id)],
+      flags: ['--env', environment.name, '--seed', String(seed), ...replayFlags, ...flagsOf(settings)],
+      testCommand: [...(ofTests ?? [])],
+      repeatsInOneCase: finding?.cases[0] !== undefined,
+    };
+    return { replay: printRerun(rerun, firstCaseOf(finding)), rerun };
   }
 
   #interruption(): Interrupted['signal'] | null {

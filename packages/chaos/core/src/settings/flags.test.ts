@@ -13,9 +13,9 @@ function read(flags: readonly string[]): ChaosTestConfig {
   const camel = (name: string): string => name.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
   return resolveSettings({
     flags: Object.fromEntries(
-      flags.map((flag) => {
-        const [name = '', value] = flag.slice(2).split(' ');
-        return value === undefined ? [camel(name.slice(3)), 'false'] : [camel(name), value];
+      flags.flatMap((flag, at) => {
+        if (flag.startsWith('--no-')) return [[camel(flag.slice(5)), 'false']];
+        return flag.startsWith('--') ? [[camel(flag.slice(2)), flags[at + 1]]] : [];
       }),
     ),
   });

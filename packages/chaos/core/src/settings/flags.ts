@@ -11,10 +11,10 @@ export function flagsOf(settings: ChaosTestConfig): readonly string[] {
   const { failureRate, duration, intensity, blastRadius } = settings;
   const usual = settingsSchema.parse({});
   return [
-    ...(failureRate === usual.failureRate ? [] : [`--failure-rate ${failureRate}`]),
-    ...(duration === undefined ? [] : [`--duration ${duration}ms`]),
-    ...(intensity === usual.intensity ? [] : [`--intensity ${intensity}`]),
-    ...(blastRadius === undefined ? [] : [`--blast-radius ${blastRadius}`]),
+    ...(failureRate === usual.failureRate ? [] : ['--failure-rate', String(failureRate)]),
+    ...(duration === undefined ? [] : ['--duration', `${duration}ms`]),
+    ...(intensity === usual.intensity ? [] : ['--intensity', String(intensity)]),
+    ...(blastRadius === undefined ? [] : ['--blast-radius', String(blastRadius)]),
     ...Object.entries(switches).flatMap(([name, flag]) =>
       settings[name as keyof typeof switches] ? [] : [`--no-${flag}`],
     ),

@@ -10,7 +10,7 @@ const TICKS_PER_SECOND = 100;
 const SLACK_MS = 2_000;
 
 /**
- * Whether `pid` is still the run that wrote a file. Released versions stored only the pid, which a later process may have. The
+ * Whether `pid` is still the run that wrote a file. The file may have only the pid, which a later process may have. The
  * writer is older than its file, and is Node.js with this tool as its program or with a file open beside that one.
  */
 export function isWriterOf(path: string, pid: number): boolean {

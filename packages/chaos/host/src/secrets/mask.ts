@@ -66,7 +66,7 @@ const ownFields: ReadonlySet<string> = new Set([
   ...['verdict', 'type', 'f', 'key', 'process', 'phase', 'event', 'kind', 'stage', 'category', 'severity', 'by'],
   ...['at', 'startedAt', 'settings', 'configuration', 'unit', 'definition', 'question', 'expectation', 'marks'],
   ...['endpoint', 'check', 'status', 'outcome', 'consequence', 'experiments', 'finding', 'cases', 'again', 'places'],
-  ...['title', 'meaning', 'advice', 'cure', 'excuse', 'comparedWith', 'fingerprint'],
+  ...['title', 'meaning', 'advice', 'cure', 'excuse', 'comparedWith', 'fingerprint', 'rerun'],
 ]);
 
 /** A finding lists its endpoints by name, while those of a result quote responses. */
@@ -102,6 +102,12 @@ export function maskOf(
   const text = (given: string): string => withoutWords(foreignText(given), words, isValue);
   const log = (given: string): string => withoutWords(foreignText(given), words, isNoName);
 
+  /** A credential may be known only with the word before it, as in `--password root`. */
+  function command(words: readonly string[]): readonly string[] {
+    const line = words.join(' ');
+    return ownText(line) === line ? words : ownText(line).split(' ');
+  }
+
   function data(value: unknown, isOwn: boolean): unknown {
     if (typeof value === 'string') return isOwn ? ownText(value) : text(value);
     if (typeof value !== 'object' || value === null) return value;
@@ -112,7 +118,9 @@ export function maskOf(
     return Object.fromEntries(
       Object.entries(value).map(([name, part]) => [
         ownText(name),
-        data(part, isOwn || isOwnField(name, part) || (isOperation && name === 'value')),
+        isOwn && name === 'testCommand' && Array.isArray(part)
+          ? command(part)
+          : data(part, isOwn || isOwnField(name, part) || (isOperation && name === 'value')),
       ]),
     );
   }

@@ -8,7 +8,7 @@ import { resilienceScore } from './score.ts';
 export const analysisOf = (result: ChaosTestResults): Analysis => ({
   ...((isOfEndpoints(result) || partialLineOf(result)) && { overview: overviewOf(result).line }),
   resilienceScore: resilienceScore(result),
-  // Results of earlier releases have their advice only here, not in their checks.
+  // A stored result keeps the advice that it was written with.
   recommendations:
     result.analysis?.recommendations ?? detailsOf(result).flatMap((detail) => [...recommendationsOf(detail)]),
 });

@@ -124,7 +124,7 @@ function medianDegradation(details: readonly ExperimentResult[]): Reading {
 const isAboutData = ({ category }: { readonly category?: string | undefined }): boolean =>
   category === 'safety' || category === 'durability';
 
-/** Results of earlier releases give a category only in their failure points. */
+/** The failed checks about data. Each has a failure point, unless it is accepted. */
 function violations(result: ChaosTestResults): Reading {
   const accepted = detailsOf(result).flatMap((detail) => detail.accepted?.filter(isAboutData) ?? []).length;
   const failed = failurePointsOf(result).filter(isAboutData).length + accepted;

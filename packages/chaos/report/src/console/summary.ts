@@ -20,7 +20,7 @@ import {
 import { distributionsOf } from '../distributions.ts';
 import { staleAcceptances } from '../findings/acceptances.ts';
 import { findingCounts, findingsOfRun } from '../findings/wording.ts';
-import { sourceOfRun } from '../history/record.ts';
+import { sourceOf } from '../history/record.ts';
 import { patternsForConsole } from '../patterns/tables.ts';
 import { duration, measured } from '../quantities.ts';
 import { responsesOf } from '../responses.ts';
@@ -244,5 +244,5 @@ function circumstances(result: ChaosTestResults): string {
   const { run } = result;
   const remarks = remarkCounts(detailsOf(result));
   const remarked = remarks.length === 0 ? '' : `, with ${listed(remarks)}`;
-  return `in ${duration(run.durationMs)}${remarked}: ${targetTitle(run.target, sourceOfRun(result))} on ${run.environment}, seed ${run.seed}`;
+  return `in ${duration(run.durationMs)}${remarked}: ${targetTitle(run.target, sourceOf(result.run))} on ${run.environment}, seed ${run.seed}`;
 }

@@ -13,7 +13,7 @@ import {
 import { detailsOf } from '../details.ts';
 import { groupsOf } from './groups.ts';
 
-/** From the checks, since `findings` has no evidence and older results lack it. */
+/** From the checks, since `findings` has no evidence. */
 export const findingsOfRun = (result: ChaosTestResults): readonly FindingWithEvidence[] =>
   findingsIn(detailsOf(result));
 

@@ -28,7 +28,7 @@ import { placesWithCallers } from '../findings/callers.ts';
 import { endpointsOfGroup, type Group, groupsOf } from '../findings/groups.ts';
 import { extentOf, findingCounts, findingsOfRun, levelWords } from '../findings/wording.ts';
 import { headline } from '../headline.ts';
-import { sourceOfRun } from '../history/record.ts';
+import { sourceOf } from '../history/record.ts';
 import { withoutControls } from '../markup.ts';
 import { patternsForMarkdown } from '../patterns/tables.ts';
 import { duration, measured } from '../quantities.ts';
@@ -68,7 +68,7 @@ function page(result: ChaosTestResults): string {
   return [
     `# ${headline(result)}`,
     '',
-    `${text(targetTitle(run.target, sourceOfRun(result)))} on ${text(run.environment)}, seed ${run.seed}, ${duration(run.durationMs)}. Done to it: ${harm.length === 0 ? 'nothing' : text(listed(harm))}.${score === null ? '' : ` Resilience: ${score} of 100.`}`,
+    `${text(targetTitle(run.target, sourceOf(result.run)))} on ${text(run.environment)}, seed ${run.seed}, ${duration(run.durationMs)}. Done to it: ${harm.length === 0 ? 'nothing' : text(listed(harm))}.${score === null ? '' : ` Resilience: ${score} of 100.`}`,
     '',
     ...section(`Findings: ${findingCounts(findings)}`, groupsOf(findings).map(groupItem)),
     ...broken.flatMap(failure),

@@ -60,7 +60,7 @@ function descriptionOf(text: string) {
 
 function resultOf(finding: FindingWithEvidence, config = PROJECT_FILE) {
   const { id, status, check, consequence, level, title, whyNew, excuse, again, experiments, places } = finding;
-  // The alert of a race stays on its write, where earlier releases have put it.
+  // The alert of a race stands on its write, so the check before it comes last.
   const checksLast = places.toSorted((one, other) => Number(one.isCheck ?? 0) - Number(other.isCheck ?? 0));
   const located = checksLast.flatMap((place) =>
     place.file === undefined || place.file.startsWith('/')

@@ -20,7 +20,7 @@ export const recordSchema = z.object({
   seed: z.number(),
   settings: z.record(z.string(), z.unknown()),
   exitCode: z.number(),
-  /** The key metrics of the whole run. Absent in records of earlier releases. */
+  /** The key metrics of the whole run. */
   metrics: z.record(z.string(), readingSchema).optional(),
   experiments: z.array(
     z.object({
@@ -44,7 +44,7 @@ export const recordOf = (result: ChaosTestResults): RunRecord => {
     format: 'qflow-chaos-record',
     formatVersion: 1,
     ...{ id, startedAt, durationMs, version: result.version, environment, target, seed, settings },
-    ...sourceOfRun(result),
+    ...sourceOf(result.run),
     exitCode: result.exitCode,
     metrics: Object.fromEntries(keyMetrics.map(({ name, read }) => [name, read(result)])),
     experiments: detailsOf(result).map((detail) => ({
@@ -67,18 +67,11 @@ type Described = Pick<ChaosTestResults['run'], 'source'> & { readonly target: { 
 export const sourceOf = ({ target, source }: Described): Pick<RunRecord, 'source'> =>
   source !== undefined && defaultNames.includes(target.name) ? { source: source.replace(/^\.\//, '') } : {};
 
-export const sourceOfRun = (result: ChaosTestResults): Pick<RunRecord, 'source'> =>
-  sourceOf({ target: result.run.target, source: result.run.source ?? releasedSourceOf(result) });
-
-/** Results up to 0.3.0 name their file only in the replay command. */
-const releasedSourceOf = (result: ChaosTestResults): string | undefined =>
-  / --(?:config|target) (.+?)(?= --|$)/.exec(detailsOf(result)[0]?.replay ?? '')?.[1]?.replace(/^'(.*)'$/, '$1');
-
 export type Conditions = Pick<RunRecord, 'environment' | 'settings' | 'source'> & {
   readonly target: { readonly name: string };
 };
 
-/** Runs of one system in one environment under the same settings. Records of earlier releases have no source, and match any. */
+/** Runs of one system in one environment under the same settings. A record without a source matches any. */
 export const areComparable = (one: Conditions, other: Conditions): boolean =>
   conditionsOf(one) === conditionsOf(other) &&
   (one.source === undefined || other.source === undefined || one.source === other.source);

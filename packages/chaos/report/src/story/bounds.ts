@@ -20,7 +20,7 @@ const timed: Readonly<Record<string, readonly [what: string, field: string]>> = 
   'locks-come-free': ['longest wait for a lock', 'longestMs'],
 };
 
-/** Every figure of an experiment that has a bound. Results of earlier versions tell fewer of them. */
+/** Every figure of an experiment that has a bound. */
 export function boundsOf({ checks, liveness }: ExperimentResult): readonly Bound[] {
   return checks.flatMap(({ name, verdict, evidence }): readonly Bound[] => {
     const found = evidence as readonly Readonly<Record<string, number | undefined>>[];

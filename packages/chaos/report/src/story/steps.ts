@@ -26,7 +26,7 @@ export interface ShownOperation {
 type Fields = Readonly<Record<string, unknown>>;
 const textOf = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined);
 
-/** The history's clock at the run's start. Simulated time begins with the run; older results do not say it of real time. */
+/** The history's clock at the run's start. Simulated time begins with the run. */
 const startOf = ({ startNs, fingerprint }: Pick<ExperimentResult, 'startNs' | 'fingerprint'>): number | undefined =>
   startNs ?? (fingerprint === null ? undefined : 0);
 

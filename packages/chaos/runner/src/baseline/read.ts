@@ -45,7 +45,7 @@ export interface Baseline {
   readonly file: string;
   /** The run writes its findings into it. */
   readonly isUpdated: boolean;
-  /** An earlier release has written it. */
+  /** It has been migrated. */
   readonly isOutdated: boolean;
   readonly entries: readonly AcceptEntry[];
   readonly coverage: KnownCoverage;

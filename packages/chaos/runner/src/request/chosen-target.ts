@@ -21,7 +21,6 @@ import { suitesPlugin } from '../plugins/suites.ts';
 import type { Io } from '../terminal/io.ts';
 import { suggestion } from '../terminal/nearest.ts';
 import type { RunFlags } from '../terminal/run-flags.ts';
-import { shellWord } from '../terminal/shell-word.ts';
 import { targetFlags } from './replay-command.ts';
 import { refuseMissingQflow } from './without-qflow.ts';
 
@@ -61,7 +60,7 @@ export async function chosenTarget(
   const isInFile = flags.target === undefined && file.target !== undefined;
   // Paths in a file start where it lies.
   const base = isInFile && config !== '' ? dirname(resolve(workingDirectory, config)) : workingDirectory;
-  const byFile = flags.ownTests?.flags ?? [`--config ${shellWord(config)}`];
+  const byFile = flags.ownTests?.flags ?? ['--config', config];
   const placed = (...path: readonly string[]): string => {
     if (config === '') return 'the command after "--"';
     const { placeOf } = openConfiguration(config, workingDirectory);

@@ -9,7 +9,6 @@ import {
 import { qflowExtension } from '@qflow/plugin';
 import { readText } from '../configuration/read-text.ts';
 import type { RunFlags } from '../terminal/run-flags.ts';
-import { shellWord } from '../terminal/shell-word.ts';
 import { entryOf } from './other-build.ts';
 import { type SeedRange, seedRangeOf } from './seed-range.ts';
 import { shrinkTimeOf } from './shrink-time.ts';
@@ -142,7 +141,7 @@ export function explorationOf(
     corpus: flags.corpus ?? null,
     draws,
     configuration: file === undefined ? null : configurationIn(file, workingDirectory),
-    replayFlags: file === undefined ? (draws && !isReal ? ['--draw'] : []) : [`--run-configuration ${shellWord(file)}`],
+    replayFlags: file === undefined ? (draws && !isReal ? ['--draw'] : []) : ['--run-configuration', file],
     against: flags.against === undefined ? null : entryOf(flags.against, workingDirectory),
     jobs: flags.jobs === undefined ? null : countOf('--jobs', flags.jobs, 999),
     shrinkWithinMs:

@@ -33,7 +33,7 @@ export async function otherBuild(entry: string): Promise<Target> {
   const { qflow, ConnectionLost: Lost }: OtherBuild = await import(pathToFileURL(entry).href);
   if (typeof qflow !== 'function') throw new Misuse('--against', `--against: ${entry} exports no "qflow"`);
   if (Lost !== undefined) takeOursFor(Lost);
-  // Both builds get the same faults and hooks; earlier releases bring none.
+  // Both builds get the same faults and hooks.
   return { ...qflow(), extension: qflowExtension };
 }
 

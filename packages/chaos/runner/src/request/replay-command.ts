@@ -8,12 +8,11 @@ export function replayCommand(
 ): string {
   return [
     `qflow-chaos run ${file.experiment} --env simulation --seed ${file.seed}`,
-    ...targetFlags(file.target.name),
+    ...targetFlags(file.target.name).map(shellWord),
     ...(draws ? ['--draw'] : []),
     ...flagsOf(file.settings),
   ].join(' ');
 }
 
 /** The target that is taken when none is named needs no flag. */
-export const targetFlags = (name: string): readonly string[] =>
-  name === 'qflow' ? [] : [`--target ${shellWord(name)}`];
+export const targetFlags = (name: string): readonly string[] => (name === 'qflow' ? [] : ['--target', name]);

@@ -36,7 +36,6 @@ import { productionOf } from '../production/production.ts';
 import type { Io } from '../terminal/io.ts';
 import { suggestion } from '../terminal/nearest.ts';
 import type { RunFlags } from '../terminal/run-flags.ts';
-import { shellWord } from '../terminal/shell-word.ts';
 import { withSelectedCases } from './cases.ts';
 import { type ChosenTarget, chosenTarget } from './chosen-target.ts';
 import { withSelectedEndpoints } from './endpoints.ts';
@@ -91,7 +90,7 @@ export interface RunRequest extends Exploration {
   /** About the configuration file. */
   readonly warnings: readonly string[];
   readonly seed: number;
-  readonly testCommand?: string | undefined;
+  readonly testCommand?: readonly string[] | undefined;
   /** The part of all this to run here. Absent: the whole. */
   readonly shard?: Shard | undefined;
   /** Those of `--since`. */
@@ -216,7 +215,6 @@ export async function resolveRequest(
   if (baseline?.isUpdated && seeds !== null) {
     throw new Misuse('--update-baseline', '--update-baseline is for single runs; leave it out with --seeds');
   }
-  const configFlag = `--config ${shellWord(flags.config ?? '')}`;
   const how = configuration ?? (draws ? ('drawn' as const) : ('own' as const));
   const shard = shardOf(flags, file.seed, io);
   const outputs = ['results', out, baseline?.file];
@@ -279,18 +277,18 @@ export async function resolveRequest(
     mask,
     warnings,
     seed,
-    testCommand: flags.ownTests?.command.map(shellWord).join(' '),
+    testCommand: flags.ownTests?.command,
     replayFlags: [
-      ...[...inFiles.keys()].map(shellWord),
+      ...inFiles.keys(),
       ...chosenOne.replayFlags,
       ...exploration.replayFlags,
       ...(endsOnFailure ? ['--end-on-failure'] : []),
-      ...(flags.baseline === undefined ? [] : [`--baseline ${shellWord(flags.baseline)}`]),
+      ...(flags.baseline === undefined ? [] : ['--baseline', flags.baseline]),
       // Flags say all that a file may say, but for its rules of safety, its accepted failures and its plugins.
       ...(((file.safety ?? file.accept ?? file.baseline) === undefined && catalogues.config === undefined) ||
-      chosenOne.replayFlags.includes(configFlag)
+      chosenOne.replayFlags.includes('--config')
         ? []
-        : [configFlag]),
+        : ['--config', flags.config ?? '']),
     ],
     formats: told('report', flags.report !== undefined, () =>
       formatsOf(flags.report?.split(',') ?? file.report ?? ['html']),

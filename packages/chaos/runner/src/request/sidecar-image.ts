@@ -16,6 +16,6 @@ export function withSidecarImage(chosen: ChosenTarget, sidecarImage: string | un
     const keys = platforms.map((platform) => `"${platform.hosting().key}"`).join(' or ');
     throw new Misuse('--sidecar-image', `--sidecar-image needs a target with ${keys}; leave it out`);
   }
-  const replayFlags = [...chosen.replayFlags, `--sidecar-image ${sidecarImage}`];
+  const replayFlags = [...chosen.replayFlags, '--sidecar-image', sidecarImage];
   return { ...chosen, target: { ...chosen.target, sidecarImage }, replayFlags };
 }

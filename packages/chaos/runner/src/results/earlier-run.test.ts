@@ -36,7 +36,7 @@ test('a writer is known by its pid, start time and boot', () => {
   expect(writerBy({ pid, writer: { ...writer, bootId: 'earlier' } })).toBeUndefined();
 });
 
-test('a bare pid of a released version counts only for a run that is older than the file', async () => {
+test('a bare pid counts only for a run that is older than the file', async () => {
   const pid = await started('qflow-chaos.js');
 
   expect(writerBy({ pid })).toBe(pid);

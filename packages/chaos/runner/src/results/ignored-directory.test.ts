@@ -55,7 +55,7 @@ test("in the user's folder only the data is ignored, and the user's ignore file 
   expect(readFileSync(join(place, '.gitignore'), 'utf8')).toBe('mine\n');
 });
 
-test('in the results of an earlier release the old data goes, and the new data is ignored', () => {
+test('in a directory of results that git shows, the old data goes, and the new data is ignored', () => {
   write('out/result.json', result);
   write(`out/${id}/old`);
   run('out');

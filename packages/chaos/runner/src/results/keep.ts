@@ -10,7 +10,7 @@ export const recordFile = (record: RunRecord): ReportFile => ({
   content: `${JSON.stringify(record)}\n`,
 });
 
-/** Keeps what is known of the runs whose directory is taken over: the first versions left no record beside the result. */
+/** Keeps what is known of the runs whose directory is taken over: a result may have no record beside it. */
 export function keepRecords({ runs }: RunHistory, directory: RunDirectory): void {
   for (const { record } of runs.filter((run) => run.directory === directory.path)) {
     const file = recordFile(record);

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { resultSchema } from '@qflow/core';
+import { type ChaosTestResults, resultSchema } from '@qflow/core';
 import { type RunRecord, recordOf, recordSchema } from '@qflow/report';
 
 /** More than any test of the history looks at. */
@@ -29,7 +29,7 @@ export interface RunHistory {
 
 /**
  * Every run that was kept in a directory, or in the directories in it. `most`: only those in so many directories that changed
- * last, for who needs no more: results of the first versions are large.
+ * last, for who needs no more: a result without a record is large.
  */
 export function readHistory(root: string, most = Number.POSITIVE_INFINITY): RunHistory {
   const strange: Strange[] = [];
@@ -69,7 +69,7 @@ function runsIn(directory: string, strange: Strange[]): readonly KeptRun[] | nul
     return names.flatMap((name) => read(join(records, name), (found) => recordSchema.parse(found), directory, strange));
   }
   const files = namesIn(directory, 'files');
-  // The first versions left nothing but the result.
+  // A directory may have a result without a record.
   if (files.includes('result.json')) {
     return read(join(directory, 'result.json'), (found) => recordOf(resultSchema.parse(found)), directory, strange);
   }
@@ -113,5 +113,14 @@ export function namesIn(folder: string, kind: 'files' | 'folders'): readonly str
       .map(({ name }) => name);
   } catch {
     return [];
+  }
+}
+
+/** The result in a file, in today's form. Undefined if the file is gone, damaged or of a later version. */
+export function readResult(path: string): ChaosTestResults | undefined {
+  try {
+    return resultSchema.parse(JSON.parse(readFileSync(path, 'utf8')));
+  } catch {
+    return undefined;
   }
 }

@@ -1,5 +1,5 @@
 import { join, relative } from 'node:path';
-import { type ChaosTestResults, categoriesOf, mergeResults, namesBehind, replayOf } from '@qflow/core';
+import { type ChaosTestResults, categoriesOf, mergeResults, namesBehind, printRerun } from '@qflow/core';
 import type { Baseline } from '../baseline/read.ts';
 import { withKnownUntested } from '../baseline/untested.ts';
 import { acceptRules } from '../configuration/accept.ts';
@@ -16,11 +16,19 @@ export function mergeExperiments(
 ): ChaosTestResults {
   const { count, run, part } = shards[0]!;
   const [sample] = categoriesOf(part.result).flatMap(({ details }) => details);
-  const experiments = part.planned.map((planned, place) => ({
-    ...planned,
-    reason: `${nameOf({ index: (place % count) + 1, count })} is missing`,
-    replay: replayOf(sample?.replay.replace(namesBehind(sample.id).join(' '), namesBehind(planned.id).join(' ')) ?? ''),
-  }));
+  const experiments = part.planned.map((planned, place) => {
+    const rerun = sample?.rerun && {
+      ...sample.rerun,
+      experiments: [...namesBehind(planned.id)],
+      repeatsInOneCase: false,
+    };
+    return {
+      ...planned,
+      reason: `${nameOf({ index: (place % count) + 1, count })} is missing`,
+      replay: rerun ? printRerun(rerun) : '',
+      rerun,
+    };
+  });
   const merged = mergeResults(
     shards.map((shard) => seenFrom(out, shard, baseline)),
     { runId, strict: run.strict, experiments, ...acceptRules(baseline?.entries ?? [], baseline?.coverage) },

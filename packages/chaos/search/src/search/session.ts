@@ -7,11 +7,12 @@ import {
   type Experiment,
   type ExperimentResult,
   flagsOf,
+  printRerun,
+  type Rerun,
   type SuiteOptions,
 } from '@qflow/core';
 import type { RunRequest } from '@qflow/runner';
 import { type RunDirectory, shownPath } from '@qflow/runner/results';
-import { shellWord } from '@qflow/runner/terminal';
 import { Document, isCollection, isSeq } from 'yaml';
 import { Observer, type Signal } from './observer.ts';
 import { type Scenario, writtenOf } from './scenario.ts';
@@ -76,9 +77,10 @@ export class Session {
     if (result.residue.length === 0 && (isTrial || result.verdict === 'pass')) {
       rmSync(join(this.directory.path, name), { recursive: true, force: true });
     } else {
-      result.replay = draws
-        ? this.save(scenario, name, join(name, 'experiment.yaml'))
-        : this.#command(scenario.base, scenario.seed);
+      const file = join(name, 'experiment.yaml');
+      if (draws) this.save(scenario, name, file);
+      result.rerun = this.#rerun(draws ? this.shown(file) : scenario.base, scenario.seed);
+      result.replay = printRerun(result.rerun);
       // The reports lie in the folder of this run.
       for (const [key, path] of Object.entries(result.artefacts)) result.artefacts[key] = path.slice(name.length + 1);
       for (const file of formats.flatMap((format) => format.render(results, [])))
@@ -89,7 +91,7 @@ export class Session {
 
   /** Writes a scenario as an experiment in YAML. Returns the command that runs it. */
   save(scenario: Scenario, name: string, file: string, remarks: readonly string[] = []): string {
-    const command = this.#command(shellWord(this.shown(file)), scenario.seed);
+    const command = printRerun(this.#rerun(this.shown(file), scenario.seed));
     const document = new Document(writtenOf(scenario, name), { aliasDuplicateObjects: false });
     const timeline = document.get('timeline') ?? document.getIn(['configuration', 'timeline']);
     for (const entry of isSeq(timeline) ? timeline.items : []) if (isCollection(entry)) entry.flow = true;
@@ -102,9 +104,9 @@ export class Session {
     return shownPath(join(this.directory.path, file), this.#workingDirectory);
   }
 
-  #command(experiment: string, seed: number): string {
+  #rerun(experiment: string, seed: number): Rerun {
     const { environment, replayFlags, settings } = this.request;
-    const flags = [`--env ${environment.name}`, `--seed ${seed}`, ...replayFlags, ...flagsOf(settings)];
-    return `qflow-chaos run ${experiment} ${flags.join(' ')}`;
+    const flags = ['--env', environment.name, '--seed', String(seed), ...replayFlags, ...flagsOf(settings)];
+    return { command: 'run', experiments: [experiment], flags, testCommand: [], repeatsInOneCase: false };
   }
 }

@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
-import { type ChaosTestResults, resultSchema } from '@qflow/core';
+import type { ChaosTestResults } from '@qflow/core';
 import { dashboard, duration, latestVerdicts, type Markup, markup, type RunRecord, verdictOf } from '@qflow/report';
+import { readResult } from '@qflow/runner/results';
 import type { Archive } from '../state/archive.ts';
 import { describeEntry, type Entry } from '../state/audit-log.ts';
 import type { Run } from '../state/run.ts';
@@ -35,11 +35,7 @@ ${result === null || tested.size > latest.experiments.length ? latestVerdicts(re
 function resultOf({ id }: RunRecord, archive: Archive): ChaosTestResults | null {
   const run = archive.find(id);
   const path = run && archive.fileOf(run, 'result.json');
-  try {
-    return path ? resultSchema.parse(JSON.parse(readFileSync(path, 'utf8'))) : null;
-  } catch {
-    return null;
-  }
+  return (path && readResult(path)) || null;
 }
 
 export function pastRuns(archive: Archive, wantedOffset: number): Markup {

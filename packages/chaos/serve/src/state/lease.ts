@@ -31,7 +31,7 @@ interface Holder {
   /** Tells a lock from a later one of the same name, in a folder that was emptied. */
   readonly id: string;
   readonly pid: number;
-  /** Absent in the locks of released versions, which expire by their heartbeat when the pid is another's. */
+  /** A lock without it expires by its heartbeat when the pid is another's. */
   readonly identity?: ProcessIdentity | null;
   readonly host: string;
   readonly pidNamespace: string;

@@ -26,7 +26,7 @@ export type Settlement = {
   readonly deadlineNs: number;
   /** Items were still coming right when the reads gave up. */
   readonly isProgressing: boolean;
-  /** The time without progress in the end. Absent in histories up to 0.2.0. */
+  /** The time without progress in the end. */
   readonly quietMs?: number;
   /** A sound item was read after the last attempt at the others. */
   readonly isServing: boolean;

@@ -3,7 +3,7 @@ import { topologyOf } from '../../analysis/topology.ts';
 import { isOfEndpoints, overviewOf, partialLineOf } from '../../cases/overview.ts';
 import { detailsOf, verifiedFaults, worstFirst } from '../../details.ts';
 import { headline } from '../../headline.ts';
-import { type RunRecord, recordOf, sourceOfRun } from '../../history/record.ts';
+import { type RunRecord, recordOf, sourceOf } from '../../history/record.ts';
 import { type Markup, markup } from '../../markup.ts';
 import { dateOf, duration } from '../../quantities.ts';
 import { targetTitle } from '../../target-title.ts';
@@ -53,7 +53,7 @@ function factsOf(result: ChaosTestResults): readonly string[] {
   const faults = detailsOf(result).flatMap(verifiedFaults).length;
   const cases = detailsOf(result).flatMap((detail) => detail.cases?.filter(wasInjected) ?? []).length;
   return [
-    targetTitle(target, sourceOfRun(result)),
+    targetTitle(target, sourceOf(result.run)),
     isOfEndpoints(result)
       ? overviewOf(result).reach
       : audit?.production === true
