@@ -36,7 +36,7 @@ export {
   stateOf,
   whyIdentitiesAreUnknown,
 } from './processes/identity.ts';
-export { causeIn, endOfOutput, followOutput } from './processes/last-words.ts';
+export { causeIn, endOfOutput, followOutput, lastLinesOf } from './processes/last-words.ts';
 export { type Launch, settle, standingFor, startService } from './processes/launch.ts';
 export { LogFile, type MaskLog } from './processes/log-file.ts';
 export { isLauncher, mainProcessesOf } from './processes/main-processes.ts';

@@ -1,4 +1,4 @@
-import type { ClusterNode, ProcessIdentity } from '@qflow/core';
+import { type ClusterNode, type ProcessIdentity, quoteOutput } from '@qflow/core';
 import { serialQueue } from '@qflow/environments/containers/agent';
 import { hostClock } from '@qflow/host';
 import { type Inspection, inspect, stateOf } from './inspection.ts';
@@ -52,7 +52,8 @@ export function followContainer(
     const cause = latest.State.OOMKilled ? ', out of memory' : '';
     const hint = exitCode === 0 && request.history.injectionCount() === 0 ? ` ${jobHint}` : '';
     const how = `it ended with exit code ${exitCode}${cause}${hint}`;
-    const value = { exitCode, signal: null, ...(isUnexpected && { unexpected: how + (await logs.quote(id, time)) }) };
+    const output = isUnexpected && (await logs.end(id, time));
+    const value = { exitCode, signal: null, ...(output && { unexpected: how + quoteOutput(output), output }) };
     request.history.nodeEvent({ node: node.name, event: 'process-exited', value, honest: true, time });
     await listeners.onExit().finally(() => exits.push({ exitCode, how }));
   }

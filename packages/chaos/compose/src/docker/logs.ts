@@ -1,8 +1,8 @@
 import { appendFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import type { LogLine } from '@qflow/core';
-import { endOfOutput, hostClock } from '@qflow/host';
+import { type LogLine, type OutputEnd, quoteOutput } from '@qflow/core';
+import { hostClock, lastLinesOf } from '@qflow/host';
 import { type Engine, linesOf } from '@qflow/host/programs';
 import type { Keeper } from './keeper.ts';
 
@@ -37,13 +37,17 @@ export async function openLogs(engine: Engine, keeper: Keeper) {
       .sort((one, other) => one.timeNs - other.timeNs);
   const textOf = (lines: readonly LogLine[] = []): string => lines.map((line) => `${line.text}\n`).join('');
 
+  /** The end of the output up to a moment. */
+  async function end(container: string, untilNs = Infinity): Promise<readonly OutputEnd[]> {
+    const lines = (await read(container, 2_000)).filter(({ timeNs }) => timeNs <= untilNs);
+    return [{ lines: lastLinesOf(textOf(lines)) }];
+  }
+
   return {
     read,
-    /** The end of the output up to a moment, to append to a message. */
-    async quote(container: string, untilNs = Infinity): Promise<string> {
-      const end = endOfOutput(textOf((await read(container, 2_000)).filter(({ timeNs }) => timeNs <= untilNs)));
-      return end === '' ? '' : `; it said "${end}"`;
-    },
+    end,
+    /** The end of the output, to append to a message. */
+    quote: async (container: string): Promise<string> => quoteOutput(await end(container)),
     /** Appends the lines since the last call. */
     async save(container: string, folder: string, name: string): Promise<void> {
       for (const [index, all] of (await streams(container)).entries()) {

@@ -1,4 +1,4 @@
-import type { PrepareRequest } from '@qflow/core';
+import { type PrepareRequest, quoteOutput } from '@qflow/core';
 import { describeExit, startsWithinHint } from '@qflow/host';
 import type { Isolation } from './egress/isolation.ts';
 import type { Runtime } from './runtime.ts';
@@ -39,8 +39,8 @@ export const jobRunner =
       if (exit.exitCode === 0) return;
       throw new Error(
         job.isEndRequested()
-          ? `"${name}" did not end within ${withinMs} ms${output()}; ${startsWithinHint}`
-          : `"${name}" failed: ${describeExit(exit)}${output()}`,
+          ? `"${name}" did not end within ${withinMs} ms${quoteOutput(output())}; ${startsWithinHint}`
+          : `"${name}" failed: ${describeExit(exit)}${quoteOutput(output())}`,
       );
     } finally {
       clearTimeout(timer);

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import type { OutputEnd } from '@qflow/core';
 import { followOutput, LogFile, type MaskLog } from '@qflow/host';
 
 /** The standard output and error of a node or a job, in all its incarnations. */
@@ -30,7 +31,7 @@ export class Logs {
   }
 
   /** As `followOutput`. */
-  follow(name: string): () => string {
+  follow(name: string): () => readonly OutputEnd[] {
     const { out, err } = this.open(name);
     const flush = (): void => {
       for (const file of [err, out]) file.flush(true);

@@ -4,8 +4,10 @@ import {
   type Listening,
   NodeDidNotStart,
   type Observation,
+  type OutputEnd,
   type ProcessIdentity,
   type ProcessState,
+  quoteOutput,
   restartTimeoutMs,
   type Terms,
   type Undo,
@@ -66,6 +68,7 @@ export interface NodeProcessOptions {
 interface NodeExit extends ProcessExit {
   /** Exit code and end of output, where a node that was ready has exited by itself. */
   readonly unexpected?: string;
+  readonly output?: readonly OutputEnd[];
 }
 
 /** `pg_ctl start` stays beside its daemon for at least 100 ms. */
@@ -155,12 +158,13 @@ export function nodeProcess(options: NodeProcessOptions): NodeProcess {
     return endpoint;
   }
 
-  async function reportExit(started: StartedInstance, output: () => string): Promise<ProcessExit> {
+  async function reportExit(started: StartedInstance, readOutput: () => readonly OutputEnd[]): Promise<ProcessExit> {
     const how = await started.exited;
     exit = how;
     const isUnexpected = lastEndpoint !== null && !started.isEndRequested() && options.uncared() === null;
     await specification.afterExit?.();
-    await options.onExit(isUnexpected ? { ...how, unexpected: describeExit(how) + output() } : how);
+    const output = isUnexpected && readOutput();
+    await options.onExit(output ? { ...how, unexpected: describeExit(how) + quoteOutput(output), output } : how);
     return how;
   }
 

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ClusterNode, NodeDidNotStart, type Observation } from '@qflow/core';
+import { type ClusterNode, NodeDidNotStart, type Observation, type OutputEnd, quoteOutput } from '@qflow/core';
 import { describeExit, type ProcessExit, startsWithinHint } from '@qflow/host';
 
 /** One attempt to start a node. */
@@ -13,7 +13,7 @@ export interface NodeStart {
   /** Undefined while the node runs. */
   exit(): ProcessExit | undefined;
   /** The end of its output, for a message. */
-  output(): string;
+  output(): readonly OutputEnd[];
 }
 
 const pollMs = 10;
@@ -28,11 +28,11 @@ export async function untilStarted(
     const { answered, cause } = await probe();
     if (answered) return;
     const exited = exit();
-    if (exited !== undefined) throw new NodeDidNotStart(node, describeExit(exited) + output(), 'exited');
+    if (exited !== undefined) throw new NodeDidNotStart(node, describeExit(exited) + quoteOutput(output()), 'exited');
     const tookMs = performance.now() - beganMs;
     if (tookMs > startsWithinMs && !mayGoOn?.()) {
       const late = `it did not ${goal} within ${startsWithinMs} ms${cause === undefined ? '' : ` (${cause})`}`;
-      throw new NodeDidNotStart(node, `${late}${output()}; ${startsWithinHint}`, 'late');
+      throw new NodeDidNotStart(node, `${late}${quoteOutput(output())}; ${startsWithinHint}`, 'late');
     }
     await sleep(Math.max(pollMs, tookMs / 100));
   }
@@ -53,6 +53,6 @@ export async function untilIdle(
   for (let looks = 0; looks < idle.looks && performance.now() < deadlineMs; looks = isIdle() ? looks + 1 : 0) {
     await sleep(idle.everyMs);
     const exited = exit();
-    if (exited !== undefined) throw new NodeDidNotStart(node, describeExit(exited) + output(), 'exited');
+    if (exited !== undefined) throw new NodeDidNotStart(node, describeExit(exited) + quoteOutput(output()), 'exited');
   }
 }

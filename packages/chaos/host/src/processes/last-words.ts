@@ -1,4 +1,5 @@
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
+import type { OutputEnd } from '@qflow/core';
 
 const tailBytes = 20_000;
 const tailLines = 3;
@@ -6,32 +7,24 @@ const longestLine = 300;
 /** An error without a message is only its name. */
 const errorLine = /^(Uncaught )?([\w.]*(Error|Exception)\b(.*: |$)|(panic|fatal error): )/;
 
-/**
- * Follows log files from their present end. The returned function quotes the end of the output since then, for a message:
- * `; it said "…" (PATH)`. Empty where there is none.
- */
-export function followOutput(paths: readonly string[]): () => string {
-  const logs = [...new Set(paths)].map((path) => ({ path, fromByte: sizeOf(path) }));
-  return () => {
-    const quotes = logs.flatMap(({ path, fromByte }) => {
-      const words = endOfOutput(tailOf(path, fromByte));
-      return words === '' ? [] : [`"${words}" (${path})`];
-    });
-    return quotes.length === 0 ? '' : `; it said ${quotes.join(' and ')}`;
-  };
+/** Follows log files from their present end. The returned function gives the end of the output since then. */
+export function followOutput(paths: readonly string[]): () => readonly OutputEnd[] {
+  const logs = [...new Set(paths)].map((file) => ({ file, fromByte: sizeOf(file) }));
+  return () => logs.map(({ file, fromByte }) => ({ lines: lastLinesOf(tailOf(file, fromByte)), file }));
 }
 
-/** The last lines in one. Stack frames are left out, and an exception before those lines is kept. */
-export function endOfOutput(text: string): string {
+/** The last lines in one. */
+export const endOfOutput = (text: string): string => lastLinesOf(text).join(' | ');
+
+/** Stack frames are left out, and an exception before the last lines is kept. */
+export function lastLinesOf(text: string): readonly string[] {
   const all = text.split('\n');
   // Indented lines do not count: Node.js prints an error's properties below it, and those may be hundreds.
   const from = all.flatMap((line, place) => (/^\S/.test(line) ? place : [])).at(-60) ?? 0;
   const lines = all.slice(from).filter((line) => !/^\s+at |^Node\.js v\d|^[\s^{}]*$/.test(line));
   const error = lines.findLastIndex((line) => errorLine.test(line));
   const after = lines.slice(error + 1).filter((line) => error < 0 || !/^\s/.test(line));
-  return [...(error < 0 ? [] : [lines[error]!]), ...after.slice(-tailLines)]
-    .map((line) => shortened(line.trim()))
-    .join(' | ');
+  return [...(error < 0 ? [] : [lines[error]!]), ...after.slice(-tailLines)].map((line) => shortened(line.trim()));
 }
 
 /** The ellipsis lets a later mask recognise a credential that the cut has split. */

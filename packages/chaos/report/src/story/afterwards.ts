@@ -1,4 +1,4 @@
-import type { ExperimentResult } from '@qflow/core';
+import { describeLack, type ExperimentResult } from '@qflow/core';
 import { isOfApplication } from '../details.ts';
 import { duration } from '../quantities.ts';
 import { listed, readable } from './wording.ts';
@@ -34,10 +34,12 @@ function restart({ faults }: ExperimentResult): readonly string[] {
 function service(detail: ExperimentResult): readonly string[] {
   const { liveness, checks } = detail;
   if (liveness === undefined) return ['the run ended before the system could recover'];
-  const { madeProgress, firstServedAfterMs, withinMs, could, summary } = liveness;
+  const { madeProgress, firstServedAfterMs, withinMs, could } = liveness;
   const allowed = duration(withinMs);
   if (!madeProgress) {
-    const why = could ? ', although enough nodes were there' : `: ${readable(summary.replace(/^.*?could not: /, ''))}`;
+    const why = could
+      ? ', although enough nodes were there'
+      : `: ${readable(describeLack(liveness, detail.clusterSize))}`;
     // An application has no quorum that would explain it.
     return [`nothing was served in the ${allowed} after the last healing${isOfApplication(detail) ? '' : why}`];
   }

@@ -40,18 +40,23 @@ export function livenessOf(
 const unable: ReadonlySet<string> = new Set(['observing', 'failing']);
 
 function inWords(found: Omit<Liveness, 'summary'>, nodes: number): string {
-  const { madeProgress, could, needed, alive, able, connected, firstServedAfterMs, withinMs } = found;
+  const { madeProgress, could, needed, connected, firstServedAfterMs, withinMs } = found;
   if (madeProgress) return `went on ${Math.round(firstServedAfterMs ?? 0)} ms after the last heal`;
   const late = `made no progress within ${withinMs} ms of the last heal`;
   if (could)
     return `${late}, although it could have: ${connected.length} of ${nodes} nodes were alive and connected, ${needed} are needed`;
+  return `${late}, and could not: ${describeLack(found, nodes)}`;
+}
+
+/** Why too few nodes could take part. */
+export function describeLack({ needed, alive, able, connected }: Omit<Liveness, 'summary'>, nodes: number): string {
   const lacking =
     alive.length < needed
       ? `only ${alive.length} of ${nodes} nodes were alive`
       : able.length < needed
         ? `${alive.length} of ${nodes} nodes were alive, but only ${able.length} in a condition to take part`
         : `${able.length} of ${nodes} nodes were alive, but no more than ${connected.length} connected with each other`;
-  return `${late}, and could not: ${lacking}, ${needed} are needed`;
+  return `${lacking}, ${needed} are needed`;
 }
 
 /**

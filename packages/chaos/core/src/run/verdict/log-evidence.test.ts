@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { type OutputEnd, quoteOutput } from '../../cluster/output-end.ts';
 import { withLogs } from './log-evidence.ts';
 
 test('a failure gets the lines that name its item and the errors of its moment, each message once', () => {
@@ -40,13 +41,14 @@ test('an item is found by the id that the application gave it, and bystanders ad
   expect(evidence.slice(1)).toMatchObject([{ node: 'worker', text: 'Task [596b9643-afd8] received' }]);
 });
 
-const exited = (workerLog: ReturnType<typeof linesAt>, said = '"bye"') =>
+const welcome = { lines: ['Welcome'], file: 'w.out' };
+const exited = (workerLog: ReturnType<typeof linesAt>, output: OutputEnd[] = [{ lines: ['bye'] }]) =>
   withLogs(
     {
       name: 'lives',
       verdict: 'fail',
-      reason: `worker exited by itself: it ended with exit code 1; it said ${said}`,
-      evidence: [{ type: 'event', event: 'process-exited', node: 'worker', time: 60e9 }],
+      reason: `worker exited by itself: it ended with exit code 1${quoteOutput(output)}`,
+      evidence: [{ type: 'event', event: 'process-exited', node: 'worker', time: 60e9, value: { output } }],
     },
     { events: [] },
     new Map([
@@ -75,7 +77,7 @@ test('without a recent stack its last lines are quoted, and none of its next sta
 test('the reason keeps the stream that has the error, and drops the other', () => {
   const stack = linesAt(59, 'TypeError: bad', '    at job (a.js:1)');
 
-  expect(exited(stack, '"TypeError: bad" (w.err) and "Welcome" (w.out)').reason).toMatch(
+  expect(exited(stack, [{ lines: ['TypeError: bad'], file: 'w.err' }, welcome]).reason).toMatch(
     /said "TypeError: bad" \(w\.err\)$/,
   );
 });
@@ -104,7 +106,7 @@ test.each([
   ['FATAL no pool', [linesAt(58, ...handled), linesAt(59, 'FATAL no pool')]],
   ['Error: the cause', [linesAt(59, 'Error: the cause', frame, 'FATAL shutting down')]],
 ])('a crash quotes its fatal error, and no handled one: %s', (error, log) => {
-  const { reason, evidence } = exited(log.flat(), '"RangeError: handled" (w.out)');
+  const { reason, evidence } = exited(log.flat(), [{ lines: ['RangeError: handled'], file: 'w.out' }]);
 
   expect(reason?.split('; it said ')[1]).toBe(`"${error}"`);
   expect(evidence).toContainEqual(expect.objectContaining({ text: error.split(' | ')[0], isError: true }));
@@ -113,7 +115,8 @@ test.each([
 
 test('the summary of a finding loses the handled error too, and keeps the file', () => {
   const summary = 'it ended; it said "RangeError: handled | error: gone" (w.err) and "Welcome" (w.out)';
-  const exit = { type: 'event', event: 'process-exited', node: 'worker', time: 60e9 };
+  const output = [{ lines: ['RangeError: handled', 'error: gone'], file: 'w.err' }, welcome];
+  const exit = { type: 'event', event: 'process-exited', node: 'worker', time: 60e9, value: { output } };
 
   const { evidence } = withLogs(
     { name: 'lives', verdict: 'fail', reason: summary, evidence: [exit, { type: 'finding', lanes: [], summary }] },

@@ -10,6 +10,7 @@ import {
 } from '@qflow/checkers';
 import { bounded } from '../../cluster/bounded.ts';
 import type { Cluster, LogLine } from '../../cluster/cluster.ts';
+import { type OutputEnd, quoteOutput } from '../../cluster/output-end.ts';
 import { findingsOf } from '../../result/case.ts';
 import type { CheckResult } from '../../result/result.ts';
 import { type FatalError, fatalErrorIn, READ_LATE_NS } from './fatal-error.ts';
@@ -94,29 +95,27 @@ function withEndOfLog(check: CheckResult, exit: Evidence, { events }: History, l
     isStack: true,
     ...(line === fatal.error && { isError: true }),
   }));
+  const { output = [] }: { readonly output?: readonly OutputEnd[] } = Object(exit.value);
+  const withError = (sentence = ''): string => sentence.replace(quoteOutput(output), '') + quoteOfError(fatal, output);
   // Of several causes in one check, only the first keeps its reason. The others are told by their summaries.
   const [finding] = findingsOf(check);
   const evidence = check.evidence.map((line) =>
-    finding !== undefined && line === finding ? { ...finding, summary: quoting(fatal, finding.summary) } : line,
+    finding !== undefined && line === finding ? { ...finding, summary: withError(finding.summary) } : line,
   );
-  return { ...check, reason: quoting(fatal, check.reason ?? ''), evidence: [...evidence, ...trace] };
+  return { ...check, reason: withError(check.reason), evidence: [...evidence, ...trace] };
 }
 
-/** The sentence quotes the end of each stream, which may be a handled error or a greeting. */
-function quoting({ error, lines }: FatalError, sentence: string): string {
-  const [how, output = ''] = sentence.split(/; it said (.*)/s);
+/** Quotes the fatal error from its stream. The ends of the streams may also hold a handled error or a greeting. */
+function quoteOfError({ error, lines }: FatalError, output: readonly OutputEnd[]): string {
   const name = shortened(error.text);
-  const quotes = output.split(/(?<=\)) and (?=")/).map((quote) => {
-    const [, words = '', file = ''] = /^"(.*)"( \(.*\))?$/s.exec(quote) ?? [];
-    return { parts: words.split(' | '), file };
-  });
-  const isError = (part: string): boolean => shortened(part) === name;
-  const { parts, file } = quotes.find((one) => one.parts.some(isError)) ?? { parts: [name], file: '' };
+  const isError = (line: string): boolean => shortened(line) === name;
+  const stream = output.find((one) => one.lines.some(isError)) ?? { lines: [name] };
   // An error without a message is told by its cause, or else by its first frame.
   const below = /^[\w.]+:?$/.test(name) ? lines.slice(lines.indexOf(error) + 1) : [];
   const hint = below.find(({ text }) => errorMessage.test(text)) ?? below[0];
-  const words = hint === undefined ? parts.slice(parts.findIndex(isError)) : [name, shortened(hint.text)];
-  return `${how}; it said "${words.join(' | ')}"${file}`;
+  const chosen =
+    hint === undefined ? stream.lines.slice(stream.lines.findIndex(isError)) : [name, shortened(hint.text)];
+  return quoteOutput([{ ...stream, lines: chosen }]);
 }
 
 /** The key of the item, and the ids that the application gave it. */

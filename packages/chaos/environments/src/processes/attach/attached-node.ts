@@ -7,6 +7,7 @@ import {
   NodeDidNotStart,
   type Observation,
   type ProcessIdentity,
+  quoteOutput,
 } from '@qflow/core';
 import type { Recipe } from '@qflow/host';
 import {
@@ -128,7 +129,8 @@ export async function attachedNode(options: AttachedNodeOptions): Promise<Attach
     unexpectedExit() {
       if (!isReady || instance.isEndRequested() || instance.state() !== 'gone') return null;
       isReady = false;
-      return { ...exit, unexpected: describeExit(exit) + output() };
+      const ends = output();
+      return { ...exit, unexpected: describeExit(exit) + quoteOutput(ends), output: ends };
     },
   };
 }
