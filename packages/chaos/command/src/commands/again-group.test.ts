@@ -39,7 +39,7 @@ function resultOf(
     id: 'races/tests',
     verdict: 'fail',
     rerun: {
-      command: 'test',
+      isOfTests: true,
       experiments: ['races/tests'],
       flags: [],
       testCommand: ['pytest'],
@@ -85,7 +85,7 @@ test('an earlier `again` of one case hides no member of the group, and a later w
 test('a written operation runs its whole experiment', () => {
   const { endpoints, tests, seenIn, ...ofOperation } = a;
   const rerun = {
-    command: 'run',
+    isOfTests: false,
     experiments: ['races/pay'],
     flags: ['--seed', '1'],
     testCommand: [],

@@ -48,12 +48,12 @@ const wordsIn = (line = ''): string[] =>
 
 function parseReplay(replay: string): Rerun | undefined {
   const [, command, head, ofCase, ofTests] = REPLAY.exec(replay) ?? [];
-  if (command !== 'run' && command !== 'test') return undefined;
+  if (command === undefined) return undefined;
   const words = wordsIn(head);
   const firstFlag = words.findIndex((word) => word.startsWith('--'));
   const experiments = firstFlag < 0 ? words : words.slice(0, firstFlag);
   return {
-    command,
+    isOfTests: command === 'test',
     experiments,
     flags: words.slice(experiments.length),
     testCommand: wordsIn(ofTests),

@@ -4,7 +4,7 @@ import { migrateResult } from './migrate.ts';
 import { argumentsOfRerun, printRerun, type Rerun } from './replay.ts';
 
 const rerun: Rerun = {
-  command: 'test',
+  isOfTests: true,
   experiments: ['races/tests'],
   flags: ['--config', 'a -- b.yaml'],
   testCommand: ['npm', 'test', '--', '--case', 'x'],

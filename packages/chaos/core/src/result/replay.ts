@@ -2,7 +2,8 @@ import * as z from 'zod';
 
 /** The command that runs an experiment again, as data. `replay` and `again` of a result are its printed forms, which nothing parses. */
 export const rerunSchema = z.strictObject({
-  command: z.enum(['run', 'test']),
+  /** The command is `test`, and not `run`. */
+  isOfTests: z.boolean(),
   experiments: z.array(z.string()),
   /** The words of all flags but those that select cases. */
   flags: z.array(z.string()),
@@ -32,9 +33,9 @@ function wordsOf(
   ofWord = asItIs,
   ofName = asItIs,
 ) {
-  const { command, experiments, flags, testCommand } = rerun;
+  const { isOfTests, experiments, flags, testCommand } = rerun;
   return [
-    ...[command, ...experiments, ...flags].map(ofWord),
+    ...[isOfTests ? 'test' : 'run', ...experiments, ...flags].map(ofWord),
     ...cases.slice(0, 1).flatMap((id) => ['--case', ofWord(id)]),
     ...endpoints.flatMap((name) => ['--endpoint', ofName(name)]),
     ...tests.flatMap((name) => ['--test', ofName(name)]),

@@ -204,7 +204,7 @@ export class ChaosTestSuite {
     const finding = needsEarlierOnes ? undefined : checks.flatMap(findingsOf)[0];
     const ofTests = needsEarlierOnes ? undefined : testCommand;
     const rerun: Rerun = {
-      command: ofTests === undefined ? 'run' : 'test',
+      isOfTests: ofTests !== undefined,
       experiments: needsEarlierOnes ? [...reuse.after, id] : [...namesBehind(id)],
       flags: ['--env', environment.name, '--seed', String(seed), ...replayFlags, ...flagsOf(settings)],
       testCommand: [...(ofTests ?? [])],

@@ -45,8 +45,7 @@ test('a system that never came back says so, with who was missing', () => {
       madeProgress: false,
       firstServedAfterMs: null,
       could: false,
-      summary:
-        'made no progress within 10000 ms of the last heal, and could not: only 3 of 7 nodes were alive, 5 are needed',
+      alive: ['n1', 'n2', 'n3'],
     },
   };
 

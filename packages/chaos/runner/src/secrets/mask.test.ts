@@ -217,3 +217,9 @@ test.each([
 test('masks a credential that a test runner has cut off with three dots', () => {
   expect(maskOf(['Ab3dEf6hIj9lMn2p']).log("assert 'Ab3dEf6hI...")).toBe("assert '***...");
 });
+
+test('a credential that is known with the word before it is masked in the words of a stored command', () => {
+  const { rerun } = maskOf(['--password root']).data({ rerun: { testCommand: ['pytest', '--password', 'root'] } });
+
+  expect(rerun.testCommand).toEqual(['pytest', '--password', '***']);
+});

@@ -107,6 +107,6 @@ export class Session {
   #rerun(experiment: string, seed: number): Rerun {
     const { environment, replayFlags, settings } = this.request;
     const flags = ['--env', environment.name, '--seed', String(seed), ...replayFlags, ...flagsOf(settings)];
-    return { command: 'run', experiments: [experiment], flags, testCommand: [], repeatsInOneCase: false };
+    return { isOfTests: false, experiments: [experiment], flags, testCommand: [], repeatsInOneCase: false };
   }
 }

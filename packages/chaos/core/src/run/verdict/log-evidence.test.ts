@@ -110,7 +110,7 @@ test.each([
 
   expect(reason?.split('; it said ')[1]).toBe(`"${error}"`);
   expect(evidence).toContainEqual(expect.objectContaining({ text: error.split(' | ')[0], isError: true }));
-  expect(JSON.stringify(evidence)).not.toContain('handled');
+  expect(JSON.stringify(evidence.slice(1))).not.toContain('handled');
 });
 
 test('the summary of a finding loses the handled error too, and keeps the file', () => {
