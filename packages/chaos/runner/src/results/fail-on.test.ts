@@ -35,8 +35,13 @@ test('the failure of one unnamed system does not excuse that of another', () => 
   const of = (file: string, name = 'own-system'): ChaosTestResults => {
     const described = JSON.parse(
       JSON.stringify(result).replace(/"replay":"[^"]*/g, `$& --config ${file} --duration 8ms`),
+      (key, value) => (key === 'rerun' ? undefined : value),
     );
-    return { ...described, exitCode: 1, run: { ...result.run, target: { ...result.run.target, name } } };
+    return resultSchema.parse({
+      ...described,
+      exitCode: 1,
+      run: { ...result.run, target: { ...result.run.target, name } },
+    });
   };
   const after = (record: RunRecord, later: ChaosTestResults) =>
     exitCodeUnder('regression', later, { runs: [{ record, directory: 'x' }], strange: [] }, () => undefined);
