@@ -10,7 +10,7 @@ export interface Ping {
   /** Why the first bytes of the response mean "not ready", or null. */
   whyNotReady(response: string): string | null;
   /** A further request that the server needs to become ready. Its response ends the probe. */
-  followUp?(response: string): Uint8Array | undefined;
+  followUp?(response: string): Promise<Uint8Array> | undefined;
 }
 
 /**
@@ -44,7 +44,7 @@ export async function probe(
     socket.on('data', (response: string) => {
       const followUp = ping?.followUp?.(response);
       if (followUp === undefined) settle(ping?.whyNotReady(response) ?? null);
-      else socket.write(followUp);
+      else void followUp.then((bytes) => socket.write(bytes));
     });
     socket.on('error', ({ code, message }: NodeJS.ErrnoException) => settle(code ?? message));
     socket.once('close', () => {

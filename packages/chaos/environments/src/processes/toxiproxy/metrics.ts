@@ -15,11 +15,10 @@ const counters = [
 ] as const;
 
 /** The metrics of one server. Each scrape reads the proxies anew. */
-export function registryOf(wanted: MetricsWanted, proxies: () => readonly ControlledProxy[]): Registry {
+export function scraperOf(wanted: MetricsWanted, proxies: () => readonly ControlledProxy[]): () => Promise<string> {
   const registry = new Registry();
   if (wanted.runtime) collectDefaultMetrics({ register: registry });
-  if (!wanted.proxies) return registry;
-  for (const { name, help, field } of counters) {
+  for (const { name, help, field } of wanted.proxies ? counters : []) {
     new Counter({
       name,
       help,
@@ -36,5 +35,5 @@ export function registryOf(wanted: MetricsWanted, proxies: () => readonly Contro
       },
     });
   }
-  return registry;
+  return () => registry.metrics();
 }

@@ -48,9 +48,9 @@ export async function openProxyServer(options: ProxyServerOptions = {}): Promise
   const routes = { ...routesOf(proxies) };
   if (metrics.proxies || metrics.runtime) {
     // Only a server with metrics loads the library.
-    const { registryOf } = await import('./metrics.ts');
-    const registry = registryOf(metrics, () => proxies.all);
-    routes['/metrics'] = { GET: async () => ({ status: 200, body: await registry.metrics() }) };
+    const { scraperOf } = await import('./metrics.ts');
+    const scrape = scraperOf(metrics, () => proxies.all);
+    routes['/metrics'] = { GET: async () => ({ status: 200, body: await scrape() }) };
   }
 
   async function answer(request: IncomingMessage): Promise<Answer> {
