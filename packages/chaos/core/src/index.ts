@@ -8,8 +8,8 @@ export {
   type Pairing,
   pairingSchema,
 } from './baseline/damage.ts';
-export { entryOfFinding, newDamageOf } from './baseline/known-damage.ts';
-export { type NameMatcher, nameMatcher } from './baseline/written-names.ts';
+export { endpointMatcher, matchFindings } from './baseline/matching.ts';
+export { nameMatcher } from './baseline/written-names.ts';
 export { messageOf } from './cluster/bounded.ts';
 export type { CallTap, DisconnectOptions, HttpWrite, TapReading, TracedCall, Trap } from './cluster/call-tap.ts';
 export type { Call, CallControl, CallProbe, CallProtocol, CallTraffic } from './cluster/calls.ts';
@@ -79,6 +79,7 @@ export type { Journal, JournalEntry } from './cluster/journal.ts';
 export type { CallRule, LinkRule, LinkRuleInput, PacketRule } from './cluster/link-rule.ts';
 export { firstBytesSchema, isBlocking, isOfPackets, linkRuleSchema } from './cluster/link-rule.ts';
 export type { Mark } from './cluster/mark.ts';
+export { type OutputEnd, quoteOutput } from './cluster/output-end.ts';
 export type { Promises, Terms } from './cluster/promises.ts';
 export type { HistoryRecorder } from './cluster/recorder.ts';
 export { withReleasedOffers } from './cluster/released-capabilities.ts';
@@ -113,6 +114,7 @@ export { ConnectionLost } from './cluster/target.ts';
 export { toleranceOf } from './cluster/tolerance.ts';
 export { type Lift, type Lifted, type Undo, undoSchema } from './cluster/undo.ts';
 export * from './cluster/volumes.ts';
+export { counted } from './counted.ts';
 export { CALL_TAP, type CaseRun, type CaseSelection, type Cases, FIRST_START } from './experiment/cases.ts';
 export { categoryNames, categoryOfSuite } from './experiment/categories.ts';
 export type { EntryData, RunConfiguration } from './experiment/configuration.ts';
@@ -234,9 +236,9 @@ export {
   levelOf,
   levels,
 } from './result/finding.ts';
-export { type FindingWithEvidence, findingsIn, type Occurrence } from './result/findings.ts';
+export { type FindingWithEvidence, findingsIn, type Occurrence, selectionOf } from './result/findings.ts';
 export { KnownTraffic } from './result/known-traffic.ts';
-export { replayOf, replayOfEndpoints, wordsOfReplay } from './result/replay.ts';
+export { argumentsOfRerun, printRerun, type Rerun, type RerunSelection } from './result/replay.ts';
 export type { Progress, Reporter } from './result/reporter.ts';
 export * from './result/result.ts';
 export type { Deployments, Lease } from './run/attempts.ts';
@@ -245,6 +247,7 @@ export { armStops } from './run/injection/armed-stop.ts';
 export { rehearsal } from './run/injection/rehearsal.ts';
 export { Interrupted } from './run/interrupted.ts';
 export { mergeResults, type RawFigures } from './run/merge.ts';
+export { describeLack } from './run/phases/liveness.ts';
 export { type Look, quietMsOn, type Rest, untilAtRest } from './run/phases/rest.ts';
 export type { ExperimentPlace, RunPlace } from './run/place.ts';
 export { memoryPlace } from './run/place.ts';

@@ -1,5 +1,3 @@
-import { readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
 import {
   type Experiment,
   Misuse,
@@ -9,8 +7,8 @@ import {
   type Target,
 } from '@qflow/core';
 import { qflowExtension } from '@qflow/plugin';
+import { readText } from '../configuration/read-text.ts';
 import type { RunFlags } from '../terminal/run-flags.ts';
-import { shellWord } from '../terminal/shell-word.ts';
 import { entryOf } from './other-build.ts';
 import { type SeedRange, seedRangeOf } from './seed-range.ts';
 import { shrinkTimeOf } from './shrink-time.ts';
@@ -143,7 +141,7 @@ export function explorationOf(
     corpus: flags.corpus ?? null,
     draws,
     configuration: file === undefined ? null : configurationIn(file, workingDirectory),
-    replayFlags: file === undefined ? (draws && !isReal ? ['--draw'] : []) : [`--run-configuration ${shellWord(file)}`],
+    replayFlags: file === undefined ? (draws && !isReal ? ['--draw'] : []) : ['--run-configuration', file],
     against: flags.against === undefined ? null : entryOf(flags.against, workingDirectory),
     jobs: flags.jobs === undefined ? null : countOf('--jobs', flags.jobs, 999),
     shrinkWithinMs:
@@ -194,8 +192,9 @@ function configurationIn(file: string, workingDirectory: string): RunConfigurati
   const where = `--run-configuration ${file}`;
   let said: unknown;
   try {
-    said = JSON.parse(readFileSync(resolve(workingDirectory, file), 'utf8'));
+    said = JSON.parse(readText(file, workingDirectory));
   } catch (thrown) {
+    if (thrown instanceof Misuse) throw thrown;
     const why = thrown instanceof Error ? thrown.message.replace(/\s+/g, ' ') : String(thrown);
     throw new Misuse('--run-configuration', `${where}: ${why}`);
   }
