@@ -353,7 +353,7 @@ export default {
     // TypeScript 7 has no compiler API, without which the default parser silently sees no module at all.
     parser: 'swc',
     tsPreCompilationDeps: true,
-    exclude: { path: '(^|/)(dist|fixtures|released)/' },
+    exclude: { path: '(^|/)(dist|fixtures)/' },
     doNotFollow: { path: 'node_modules' },
     enhancedResolveOptions: {
       exportsFields: ['exports'],

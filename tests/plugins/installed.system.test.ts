@@ -28,5 +28,5 @@ test("a search begins with the corpus of Qflow's plugin", () => {
   const { status, stdout, stderr } = spawnSync('npx', ['qflow-chaos', ...search], { cwd: project, encoding: 'utf8' });
 
   expect(status, stdout + stderr).toBe(0);
-  expect(stdout + stderr).toMatch(/\d pass.*64 kept worlds first/s);
+  expect(stdout + stderr).toMatch(/\d pass.*64 kept scenarios first/s);
 });

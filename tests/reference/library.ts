@@ -16,9 +16,6 @@ export function libraryPage(): string {
     '# Exports',
     'Every name that `qflow-chaos` exports. [The library](../extending.md#the-library) and [plugins](../extending.md#plugins) show them in use. The type declarations describe each name and its options, so your editor shows them.',
     ...groups.flatMap(([, title = '', text = '']) => section(title, exportsIn(text))),
-    '## Deprecated',
-    'These are internal parts of the framework. They keep working for programs of earlier releases; do not use them in new ones.',
-    listed(exportsIn(source('deprecated.ts'))),
   );
 }
 

@@ -139,7 +139,28 @@ export {
 export { categoriesOf, meanOf, quantileOf, resultSchema } from '@qflow/core';
 export { consoleReporter, formats, resultJsonSchema } from '@qflow/report';
 
-// Types, and names that are kept for programs of earlier releases
+// Types
 
-export * from './deprecated.ts';
-export type * from './public-types.ts';
+export type { Checker } from '@qflow/checkers';
+export type {
+  AlertChannel,
+  ChaosTestConfig,
+  ChaosTestResults,
+  Client,
+  Cluster,
+  ClusterNode,
+  DeployRequest,
+  Environment,
+  Experiment,
+  ExperimentResult,
+  Fault,
+  InProcessNode,
+  Metric,
+  NodeSelection,
+  Plugin,
+  Reporter,
+  Service,
+  Target,
+  Workload,
+} from '@qflow/core';
+export type { Change, ReportFormat } from '@qflow/report';

@@ -111,7 +111,7 @@ describe('release e9d4bd4', () => {
   test('a search starts from its corpus', async () => {
     const line = 'explore distributed/everything --corpus corpus.json --for 1ms --seed 1 --jobs 1 --no-shrink';
 
-    expect((await unpack('e9d4bd4').command(line)).output).toContain('64 kept worlds');
+    expect((await unpack('e9d4bd4').command(line)).output).toContain('64 kept scenarios');
   });
 });
 

@@ -13,7 +13,6 @@ export { type Genesis, type GenesisOptions, genesis } from './genesis/genesis.ts
 export { type SeatSeeds, seatOf } from './genesis/join.ts';
 export { nodeEnvironment, nodeProgram } from './process/node-program.ts';
 export type { HostPorts, RunOptions } from './process/run-node.ts';
-export { armedStopVariable, fullDiskFile, slowDiskFiles } from './released.ts';
 export { sandboxInPlace } from './sandbox/in-place.ts';
 export { type ClusterFollower, clusterFollower } from './seats/cluster-follower.ts';
 export { trustedCheckpoint } from './seats/kept-checkpoint.ts';

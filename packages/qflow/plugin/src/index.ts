@@ -30,18 +30,11 @@ export { strangers } from './faults/strangers.ts';
 export { markCatalogue, marksOf } from './marks/catalogue.ts';
 export { qflowParts, qflowRegistry } from './parts.ts';
 export {
-  capabilities,
   configured,
   draw,
   faultCatalogue,
-  faultDataSchema,
   faultFrom,
-  harming,
-  harmNamed,
-  harms,
-  lastingHarms,
   Search,
-  workloadCatalogue,
 } from './with-core.ts';
 export { type BlocksOptions, blocks } from './workloads/blocks.ts';
 export { type BroadcastOptions, broadcast } from './workloads/broadcast.ts';

@@ -1,21 +1,10 @@
-// The core's tables and functions with Qflow's parts filled in. Earlier releases export them in this form.
+// The core's tables and functions with Qflow's parts filled in, for tests and benchmarks that run without a registry.
 
 import * as core from '@qflow/core';
 import * as z from 'zod';
-import { qflowCapabilities } from './extension.ts';
 import { qflowFaults } from './faults/catalogue.ts';
-import { qflowRegistry, qflowWorkloads } from './parts.ts';
+import { qflowRegistry } from './parts.ts';
 
-export const harms: readonly core.Harm[] = [...core.harms, ...qflowCapabilities];
-export const lastingHarms = harms.filter((harm): harm is core.LastingHarm => 'level' in harm);
-export const capabilities: readonly core.Capability[] = harms.map(({ name }) => name);
-export const harmNamed = (name: string): core.Harm | undefined => core.harmNamed(name, qflowCapabilities);
-export const harming: typeof core.harming = (parts) => core.harming({ added: qflowCapabilities, ...parts });
-
-export const workloadCatalogue: typeof core.workloadCatalogue & typeof qflowWorkloads = {
-  ...core.workloadCatalogue,
-  ...qflowWorkloads,
-};
 export const faultCatalogue: typeof core.faultCatalogue & typeof qflowFaults = {
   ...core.faultCatalogue,
   ...qflowFaults,
@@ -23,10 +12,7 @@ export const faultCatalogue: typeof core.faultCatalogue & typeof qflowFaults = {
 
 type Schema = (typeof faultCatalogue)[keyof typeof faultCatalogue]['schema'];
 const schemas = Object.values(faultCatalogue).map(({ schema }) => schema) as [Schema, ...Schema[]];
-export const faultDataSchema: z.ZodDiscriminatedUnion<[Schema, ...Schema[]], 'kind'> = z.discriminatedUnion(
-  'kind',
-  schemas,
-);
+const faultDataSchema = z.discriminatedUnion('kind', schemas);
 
 /** The fault that this data stands for. @throws z.ZodError when it is none */
 export function faultFrom(data: core.FaultData): core.Fault {

@@ -202,7 +202,7 @@ test('a search keeps its best worlds in a file, and the next one begins with the
     exitCode: 0,
     error: expect.stringMatching(/kept.corpus\.json \(\d+ scenarios, 1 new\)/),
   });
-  expect(second).toMatchObject({ exitCode: 0, error: expect.stringMatching(/1 kept world first.*, 0 new\)/s) });
+  expect(second).toMatchObject({ exitCode: 0, error: expect.stringMatching(/1 kept scenario first.*, 0 new\)/s) });
   expect(JSON.parse(read('second/seeds.json')).fingerprint).toBe(JSON.parse(read('first/seeds.json')).fingerprint);
   expect(read('kept/corpus.json')).toBe(kept);
 }, 120_000);

@@ -100,21 +100,3 @@ export function settingsOf(options: ChaosOptions): ChaosTestConfig {
   };
   return resolveSettings({ file: { path: 'options', settings } });
 }
-
-/** Whether the caller has wired the run by hand, as earlier releases demanded. Such options are used as they are. */
-export const isComplete = (options: ChaosOptions): boolean =>
-  Object(options).baseline === undefined &&
-  z
-    .object({
-      environment: z.object({}),
-      target: z.object({ name: z.string() }),
-      settings: z.object({
-        failureRate: z.number(),
-        intensity: z.number(),
-        safetyChecks: z.boolean(),
-        autoRecovery: z.boolean(),
-      }),
-      seed: z.number(),
-      runId: z.string(),
-    })
-    .safeParse(options).success;

@@ -5,9 +5,8 @@ import {
   type ExperimentPlace,
   type ExperimentResult,
   Misuse,
-  type RunnerOptions,
 } from '@qflow/core';
-import { type ChaosOptions, isComplete } from './options.ts';
+import type { ChaosOptions } from './options.ts';
 import { resolved } from './resolve.ts';
 import { ChaosTestSuite } from './suite.ts';
 
@@ -22,7 +21,7 @@ export class ChaosTestRunner extends CoreRunner {
 
   /** @throws Misuse for a bad option */
   constructor(options: ChaosOptions = {}) {
-    super(isComplete(options) ? (options as RunnerOptions) : resolved(options).complete);
+    super(resolved(options).complete);
     this.#options = options;
   }
 

@@ -1,5 +1,5 @@
-import { type ChaosTestResults, ChaosTestSuite as CoreSuite, type SuiteOptions } from '@qflow/core';
-import { type ChaosOptions, isComplete, validate } from './options.ts';
+import { type ChaosTestResults, ChaosTestSuite as CoreSuite } from '@qflow/core';
+import { type ChaosOptions, validate } from './options.ts';
 import { resolved } from './resolve.ts';
 
 /** Runs experiments one after another, and resolves with their results. Takes any part of `ChaosTestConfig`, or none. */
@@ -8,8 +8,7 @@ export class ChaosTestSuite extends CoreSuite {
 
   /** @throws Misuse for a bad option or an unknown name */
   constructor(options: ChaosOptions = {}) {
-    const isWired = isComplete(options) && options.place && options.catalogue && options.names && options.reporters;
-    super(isWired ? (options as SuiteOptions) : resolved(options).complete);
+    super(resolved(options).complete);
     this.#options = options;
   }
 

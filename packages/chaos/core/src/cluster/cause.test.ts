@@ -1,19 +1,5 @@
 import { expect, test } from 'vitest';
-import { causeOf, errorAndCauseOf, measuredCause } from './cause.ts';
-
-test.each([
-  ['no answer within 2000 ms', 'timeout'],
-  ['503 Service Unavailable: try again within 5 ms, or after a timeout', 'status'],
-  ['answer not understood: GET /a → 200 no answer within 5 ms', 'not-understood'],
-  ['ECONNREFUSED', 'refused'],
-  ['its answer broke off: aborted', 'reset'],
-  ['checksum mismatch within page 7', 'other'],
-])('a stored error "%s" has the cause %s', (error, cause) => expect(causeOf({ error })).toBe(cause));
-
-test('a recorded cause holds, whatever the error says', () => {
-  expect(causeOf({ cause: 'status', error: 'no answer within 5 ms' })).toBe('status');
-  expect(causeOf({})).toBeUndefined();
-});
+import { errorAndCauseOf, measuredCause } from './cause.ts';
 
 test('a client that states no cause has timed out only if it took the whole time', () => {
   expect(measuredCause({ error: 'gave up' }, 999, 1_000)).toBe('timeout');

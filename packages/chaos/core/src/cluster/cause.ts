@@ -3,7 +3,7 @@ import { messageOf } from './bounded.ts';
 
 export type Cause = NonNullable<OperationEvent['cause']>;
 
-/** Begins the error of the cause `not-understood`. Clients of released versions state that cause by this prefix alone. */
+/** Begins the error of the cause `not-understood`. */
 export const NOT_UNDERSTOOD = 'answer not understood';
 
 /** Codes and names of errors, as Node.js and `fetch` set them. */
@@ -29,26 +29,10 @@ const TIMED_OUT_FROM = 0.95;
 
 /** The cause that the history records. Where a client states none, the measured time tells a timeout. */
 export function measuredCause(
-  { cause, error }: { readonly cause?: Cause; readonly error: string },
+  { cause }: { readonly cause?: Cause; readonly error: string },
   tookMs: number,
   timeoutMs: number,
 ): Cause {
   if (cause !== undefined && cause !== 'other') return cause;
-  if (cause === undefined && error.startsWith(NOT_UNDERSTOOD)) return 'not-understood';
   return tookMs >= TIMED_OUT_FROM * timeoutMs ? 'timeout' : 'other';
-}
-
-/** Histories up to 0.2.0 have no causes. Their errors begin with words of the tool, and may go on to quote the server. */
-const releasedWordings: readonly (readonly [RegExp, Cause])[] = [
-  [new RegExp(`^${NOT_UNDERSTOOD}`), 'not-understood'],
-  [/^[1-5]\d\d\b/, 'status'],
-  [/^no (answer|response) within \d+ ms|^(connect |read )?ETIMEDOUT/, 'timeout'],
-  [/^(connect )?(ECONNREFUSED|EHOSTUNREACH|ENETUNREACH)/, 'refused'],
-  [/^(read |write )?(ECONNRESET|EPIPE)|^its answer broke off/, 'reset'],
-];
-
-/** Why an operation failed, also in a stored history. Undefined for one without an error. */
-export function causeOf({ cause, error }: Pick<OperationEvent, 'cause' | 'error'>): Cause | undefined {
-  if (cause !== undefined || error === undefined) return cause;
-  return releasedWordings.find(([wording]) => wording.test(error))?.[1] ?? 'other';
 }

@@ -7,8 +7,6 @@ import type { EgressControl, Sandbox, SandboxRequest } from './egress.ts';
 import type { FirstStart } from './first-start.ts';
 import type { Folders } from './folders.ts';
 import type { ClusterNode } from './node.ts';
-import type { ReleasedObservationFields } from './released-fields.ts';
-import type { ReleasedClusterControls } from './released-members.ts';
 import type { ResidueFinding } from './residue.ts';
 import type { Service } from './services.ts';
 import type { Lifted, Undo } from './undo.ts';
@@ -17,7 +15,7 @@ import type { VolumeControl } from './volumes.ts';
 export type { ClusterNode } from './node.ts';
 
 /** What a node says of itself when asked, or that it did not answer. Fields that the target does not know are absent. */
-export interface Observation extends ReleasedObservationFields {
+export interface Observation {
   readonly node: ClusterNode;
   readonly answered: boolean;
   /** Whether its own health check says that it can serve. Absent: it has none, and `honest-health` is not judged. */
@@ -55,7 +53,7 @@ export interface RunClock {
  * A running cluster. The optional members are controls: what an environment can do to it.
  * A control writes its fault event into the history itself (phase `invoked`): the record is of fault events, not of claims.
  */
-export interface Cluster extends ReleasedClusterControls {
+export interface Cluster {
   readonly nodes: readonly ClusterNode[];
   /** How many faulty nodes the system promises to survive. */
   readonly tolerance: number;

@@ -4,7 +4,6 @@ import type { CallControl } from './calls.ts';
 import type { Harm, LastingHarm } from './harms/harm.ts';
 import type { LinkRule } from './link-rule.ts';
 import type { ClusterNode } from './node.ts';
-import type { ReleasedDiskControls } from './released-members.ts';
 import type { Lift } from './undo.ts';
 
 // A control writes each of its fault events into the history, phase `invoked`: `f` is the name of the capability that it uses
@@ -66,7 +65,7 @@ export interface Sync {
  * The disks of nodes. What damages one wants its node not to be running. Where a `log` is asked for, it says which of a node's logs, from 0
  * for the first by name to 1 for the last. Absent: the one that its target names.
  */
-export interface DiskControl extends ReleasedDiskControls {
+export interface DiskControl {
   wipe(node: ClusterNode): Promise<void>;
   /** Leaves half a record at the end of the node's log, as a crash in the middle of a write does. */
   tear(node: ClusterNode, log?: number): Promise<void>;

@@ -9,7 +9,6 @@ import type { PreparedFirstStart } from './first-start.ts';
 import type { Capability } from './harms/table.ts';
 import type { Terms } from './promises.ts';
 import type { HistoryRecorder } from './recorder.ts';
-import type { ReleasedCommandFields } from './released-fields.ts';
 import type { NodeSelection } from './selection.ts';
 import type { Service } from './services.ts';
 
@@ -230,7 +229,7 @@ export interface ClientRequest {
   endpoints(): readonly (string | null)[];
 }
 
-export interface CommandSpecification extends ReleasedCommandFields {
+export interface CommandSpecification {
   readonly executable: string;
   readonly arguments: readonly string[];
   readonly environment: Readonly<Record<string, string>>;

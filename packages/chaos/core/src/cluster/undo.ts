@@ -1,9 +1,12 @@
 import * as z from 'zod';
 import { commandUndoSchema } from './commands.ts';
 import { processIdentitySchema as process } from './process-identity.ts';
-import { releasedUndoSchema } from './released-undo.ts';
 
-const presentUndoSchema = z.discriminatedUnion('undo', [
+/**
+ * What brings back how things were, as data: written to the journal and synced before the harm is done, so that
+ * another process can carry it out. Keyed on what was captured at that time; never looked up again.
+ */
+export const undoSchema = z.discriminatedUnion('undo', [
   /** SIGCONT to exactly this process; done already when it is gone. */
   z.strictObject({ undo: z.literal('processes.resume'), process }),
   /** Start the node again over its disk, if it is not running. A cluster that the run deployed is ended instead once the framework is gone. */
@@ -47,17 +50,11 @@ const presentUndoSchema = z.discriminatedUnion('undo', [
   commandUndoSchema,
 ]);
 
-/**
- * What brings back how things were, as data: written to the journal and synced before the harm is done, so that
- * another process can carry it out. Keyed on what was captured at that time; never looked up again.
- */
-export const undoSchema = z.union([presentUndoSchema, releasedUndoSchema]);
-
 /** @throws TypeError in one line, for the author of a fault */
 export function parsedUndo(wanted: Undo): Undo {
-  const { data } = undoSchema.safeParse(wanted);
+  const { data, error } = undoSchema.safeParse(wanted);
   if (data !== undefined) return data;
-  const [issue] = presentUndoSchema.safeParse(wanted).error?.issues ?? [];
+  const [issue] = error.issues;
   const why =
     issue === undefined || issue.path[0] === 'undo'
       ? `no watchdog knows this kind; use { undo: 'command', run, verify }`
@@ -65,7 +62,7 @@ export function parsedUndo(wanted: Undo): Undo {
   throw new TypeError(`the undo "${wanted.undo}" is not valid: ${why}`);
 }
 
-export type Undo = z.infer<typeof presentUndoSchema>;
+export type Undo = z.infer<typeof undoSchema>;
 export type Lift = Extract<Undo, { readonly undo: 'lift' }>;
 
 /** Says that harm is gone: now, or before anybody undid it, as a stopped process that was killed is not stopped any more. */

@@ -2,7 +2,6 @@ import type { Environment } from '../cluster/environment.ts';
 import { EXTENSION_CONTROLS, EXTENSION_HELPERS } from '../cluster/extension.ts';
 import type { Capability } from '../cluster/harms/table.ts';
 import type { Terms } from '../cluster/promises.ts';
-import { withoutReleasedOffers } from '../cluster/released-capabilities.ts';
 import type { Target } from '../cluster/target.ts';
 import type { ChaosTestConfig } from '../settings/settings.ts';
 import { needsOf } from './define.ts';
@@ -47,7 +46,7 @@ export function offersOf(
   const hosted = (extension?.capabilities ?? []).filter(({ isOfMachine }) =>
     offers.includes(isOfMachine === true ? EXTENSION_HELPERS : EXTENSION_CONTROLS),
   );
-  return [...withoutReleasedOffers(offers), ...hosted.map(({ name }) => name)];
+  return [...offers, ...hosted.map(({ name }) => name)];
 }
 
 const callCapabilities = ['links.refuse', 'links.response-loss', 'links.http-error', 'links.http-truncation'];

@@ -22,8 +22,6 @@ export interface Fault {
   readonly traits?: readonly ('loses-data' | 'changes-membership' | 'needs-lossless-links' | 'suspends-liveness')[];
   /** It cannot destroy stored data. Production runs inject no other fault. */
   readonly safe?: boolean;
-  /** @deprecated How each need is undone is said in the table of harms. */
-  readonly undoes?: readonly string[];
   /** Whom it harms; resolved by the injector, and shown to the gate, before anything is done. */
   readonly nodes: NodeSelection;
   /** It reaches every node of its victims' service in turn. The victims stand for the nodes that are down at once. */

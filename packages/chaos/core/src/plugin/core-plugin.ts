@@ -1,6 +1,6 @@
 import { faultCatalogue } from '../faults/catalogue.ts';
 import { metricCatalogue } from '../metrics/catalogue.ts';
-import { workloadCatalogue } from '../workloads/catalogue.ts';
+import { workloads } from '../workloads/catalogue.ts';
 import { generalChecks } from './general-checks.ts';
 import type { Plugin } from './plugin.ts';
 import { Registry } from './registry.ts';
@@ -9,7 +9,7 @@ import { Registry } from './registry.ts';
 export const corePlugin: Plugin = {
   name: 'core',
   faults: faultCatalogue,
-  workloads: workloadCatalogue,
+  workloads,
   checks: generalChecks,
   metrics: metricCatalogue,
 };

@@ -23,6 +23,3 @@ export const workloads = {
   increments,
   'unique-ids': uniqueIds,
 } as const;
-
-/** The released name of `workloads`. @alias */
-export const workloadCatalogue = workloads;

@@ -2,7 +2,6 @@ import { type Cluster, type ClusterNode, connectionsHeld, type Machine } from '@
 import { hostClock, identityText, stateOf } from '@qflow/host';
 import { volumeFaults } from '../disks/volume-control.ts';
 import { harmOf } from '../harm.ts';
-import { releasedMembers, withReleasedFolder } from '../released-extension.ts';
 import { slowing } from '../turns.ts';
 import type { DeployedNodes } from './deployed-nodes.ts';
 import { diskControl } from './disk-control.ts';
@@ -20,7 +19,7 @@ export function faultControls(
 ) {
   const nodeOf = (node: ClusterNode): NodeProcess => nodes[node.index]!;
   const processes = processControl(nodeOf, history);
-  const disks = withReleasedFolder(diskControl(nodeOf, directory, history), (node) => nodeOf(node).specification);
+  const disks = diskControl(nodeOf, directory, history);
   const links = messageLinks({ links: network.links, nodes, told, asked: prepared.messages, history });
 
   const turns = slowing((node) => nodeOf(node).instance().turns());
@@ -51,7 +50,7 @@ export function faultControls(
   });
   return {
     processes,
-    ...releasedMembers(extended.controls, disks),
+    disks,
     volumes: volumes.control,
     links,
     harms,

@@ -12,13 +12,11 @@ export function helperPrograms(
   mark: string,
   registerEnd: (process: ProcessIdentity) => Promise<void>,
 ): Helpers {
-  // A target of an earlier release has its helper as a field of that name.
-  const helpers = prepared.helpers ?? (prepared as NonNullable<PreparedTarget['helpers']>);
   const running = new Set<ProcessIdentity>();
   return {
     processes: () => [...running],
     async startHelper(name, onLine) {
-      const program = helpers[name];
+      const program = prepared.helpers?.[name];
       if (program === undefined) throw new Error(`The target has no helper program "${name}"`);
       const { child, identity, exited } = await spawnProcess({ ...program, mark, stdio: ['pipe', 'pipe', 'inherit'] });
       running.add(identity);

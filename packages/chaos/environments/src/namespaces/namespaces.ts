@@ -1,4 +1,4 @@
-import { type Capability, type Environment, EXTENSION_HELPERS, withReleasedOffers } from '@qflow/core';
+import { type Capability, type Environment, EXTENSION_HELPERS } from '@qflow/core';
 import { spareOfHost } from '@qflow/host';
 import { deploy } from '../deployment/deploy.ts';
 import { whyNotDeployable } from '../deployment/fitness.ts';
@@ -58,6 +58,6 @@ function whatIsOffered(): Pick<Environment, 'offers' | 'lacks'> {
   const offers = [...deployedOffers().filter((name) => name !== EXTENSION_HELPERS), ...onLinux];
   const why = whyNoNamespaces();
   return why === null
-    ? { offers: withReleasedOffers(offers), lacks: deployedLacks() }
+    ? { offers, lacks: deployedLacks() }
     : { offers: [], lacks: Object.fromEntries(offers.map((capability) => [capability, why])) };
 }

@@ -1,5 +1,5 @@
 import type { Environment } from '@qflow/core';
-import { CALL_TAP, FIRST_START, withReleasedOffers } from '@qflow/core';
+import { CALL_TAP, FIRST_START } from '@qflow/core';
 import { spareOfHost } from '@qflow/host';
 import { deploy } from '../deployment/deploy.ts';
 import { whyNotDeployable } from '../deployment/fitness.ts';
@@ -28,7 +28,7 @@ const linkCommands: NonNullable<Environment['commands']> = {
 export function processes(options: DeploymentOptions = {}): Environment {
   return {
     name: 'processes',
-    offers: withReleasedOffers([
+    offers: [
       ...deployedOffers(),
       'links.cut',
       'links.stall',
@@ -45,7 +45,7 @@ export function processes(options: DeploymentOptions = {}): Environment {
       'links.clients',
       CALL_TAP,
       FIRST_START,
-    ]),
+    ],
     hasProxies: true,
     lacks: deployedLacks(),
     commands: { ...deployedCommands, ...linkCommands },

@@ -7,7 +7,6 @@ import {
   EXTENSION_CONTROLS,
   harms,
   type Observation,
-  withReleasedOffers,
 } from '@qflow/core';
 import { untilReady } from '@qflow/host';
 import { callRuleKinds } from '@qflow/links';
@@ -15,7 +14,6 @@ import type { Json } from '@qflow/ports';
 import { createWorld, idealVoters, type WorldSettings } from '@qflow/simulation';
 import { extensionSlot } from '../extension-slot.ts';
 import { harmOf } from '../harm.ts';
-import { releasedMembers, withReleasedFolder } from '../released-extension.ts';
 import { slowing } from '../turns.ts';
 import { clientLinks } from './client-links.ts';
 import { imposeConditions, imposeDiskErrors, pastJump, worldOf } from './conditions.ts';
@@ -23,7 +21,6 @@ import { diskControl, processControl, selfHarm, simulatedTurns } from './control
 import { Watchdog } from './endless/watchdog.ts';
 import { linkControl } from './link-control.ts';
 import { countMemory } from './piles.ts';
-import { releasedWorldOf } from './released-world.ts';
 import { renew } from './renewal.ts';
 import { repeated } from './repeated.ts';
 import { type SimulatedNode, simulatedNode } from './simulated-node.ts';
@@ -45,16 +42,14 @@ export function simulation({ endlessAfterCpuMs, ...options }: SimulationOptions 
   return {
     name: 'simulation',
     // It has no machines with programs of their own, and messages instead of packets.
-    offers: withReleasedOffers(
-      harms
-        .filter(
-          ({ name, program, isOfMachine }) =>
-            program === undefined && isOfMachine !== true && !/^links\.packet-(?!loss)/.test(name),
-        )
-        .map(({ name }) => name)
-        .filter((name) => !callRuleKinds.some((kind) => name === `links.${kind}`))
-        .concat(EXTENSION_CONTROLS),
-    ),
+    offers: harms
+      .filter(
+        ({ name, program, isOfMachine }) =>
+          program === undefined && isOfMachine !== true && !/^links\.packet-(?!loss)/.test(name),
+      )
+      .map(({ name }) => name)
+      .filter((name) => !callRuleKinds.some((kind) => name === `links.${kind}`))
+      .concat(EXTENSION_CONTROLS),
     unfit: async () => null,
     guard: (phases) => watchdog()?.guard(phases) ?? phases(),
     deploy: (request) => deploy(request, { sharesWork: true, ...options }, watchdog()),
@@ -66,7 +61,7 @@ async function deploy(request: DeployRequest, options: SimulationOptions, watchd
   const asked = conditions === undefined ? {} : worldOf(conditions);
   const { horizon, knobs } = conditions?.limits ?? {};
   const prepared = await target.prepare({ size, seed, horizon, knobs });
-  const needed: SimulationOptions = prepared.world ?? releasedWorldOf(prepared);
+  const needed: SimulationOptions = prepared.world ?? {};
   const transport = { ...needed.transport, ...options.transport, ...asked.transport };
   const machine = { ...needed.machine, ...options.machine, ...asked.machine };
   const world = createWorld({
@@ -130,7 +125,7 @@ async function deploy(request: DeployRequest, options: SimulationOptions, watchd
     }
   });
 
-  const disks = withReleasedFolder(diskControl(nodeOf, world, log, history), (): object => prepared);
+  const disks = diskControl(nodeOf, world, log, history);
   const links = linkControl({
     world,
     clients: toClients,
@@ -179,7 +174,7 @@ async function deploy(request: DeployRequest, options: SimulationOptions, watchd
     clock,
     random: world.random,
     processes,
-    ...releasedMembers(extended.controls, disks),
+    disks,
     harms: harmed,
     links,
     controls: extended.controls,

@@ -53,7 +53,7 @@ export async function launchAgain(launch: Launch): Promise<boolean> {
   throw new Error(`${launch.node} did not start: ${describeExit(await exited)}`);
 }
 
-/** Journals of earlier versions hold the whole command, and name no recipe. */
+/** An undo without a recipe holds the whole command. */
 const recipeOf = ({ recipe, command }: Launch): Recipe =>
   recipe === undefined
     ? { command: { ...command, environment: { ...inherited(), ...command.environment } } }

@@ -1,5 +1,6 @@
 import { appendFileSync } from 'node:fs';
 import type { ProcessIdentity } from '@qflow/core';
+import { migrateUndo } from './migrate.ts';
 import { isIdentity } from './run-records.ts';
 import { openSyncedLines, readLines } from './synced-lines.ts';
 
@@ -10,7 +11,7 @@ interface Line {
   readonly notAfterMs?: number;
 }
 
-/** An undo that was registered and never verified. Any version may have written it. */
+/** An undo that was registered and never verified. Its fields are not validated. */
 export interface OpenEntry {
   readonly journal: string;
   readonly id: number;
@@ -26,7 +27,7 @@ export function entryOf(line: unknown): Line {
   return {
     entry,
     id: id as number,
-    ...(typeof undo === 'object' && undo !== null ? { undo } : {}),
+    ...(typeof undo === 'object' && undo !== null ? { undo: migrateUndo(undo) } : {}),
     ...(typeof notAfterMs === 'number' ? { notAfterMs } : {}),
   };
 }
@@ -45,8 +46,8 @@ export const unfinishedIds = (journal: string): readonly number[] => openEntries
 
 /** The kind of an undo and its subject, without arguments. A foreign journal may hold control characters. */
 export function labelOf({ undo }: Pick<OpenEntry, 'undo'>): string {
-  const { undo: kind = 'unknown', harm, fault, on, node, process, rule, owner } = undo;
-  const parts = [kind, harm, fault, on, node, rule, owner, isIdentity(process) && `process ${process.pid}`];
+  const { undo: kind = 'unknown', harm, fault, on, node, process } = undo;
+  const parts = [kind, harm, fault, on, node, isIdentity(process) && `process ${process.pid}`];
   return parts
     .filter((part) => typeof part === 'string')
     .join(' ')

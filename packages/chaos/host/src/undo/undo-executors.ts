@@ -15,20 +15,11 @@ export type ProcessUndo =
 export const isProcessUndo = (undo: Undo): boolean => processUndoIn(undo) !== null;
 
 /**
- * The process undo that somebody wrote down, in whatever version; null when it is none. Checked by hand: the watchdog has to be
+ * The process undo in a value from a journal; null when it is none. Checked by hand: the watchdog has to be
  * small and quick, and loads no library.
  */
 export function processUndoIn(value: unknown): ProcessUndo | null {
-  const {
-    undo,
-    process,
-    node,
-    on = node,
-    harm,
-    file,
-    descriptors,
-    dataBytes,
-  } = (value ?? {}) as Readonly<Record<string, unknown>>;
+  const { undo, process, on, harm, file, descriptors, dataBytes } = (value ?? {}) as Readonly<Record<string, unknown>>;
   if (!isIdentity(process)) {
     return null;
   }
@@ -38,8 +29,10 @@ export function processUndoIn(value: unknown): ProcessUndo | null {
   if (undo === 'processes.launch') {
     return isSoundLaunch(value as Partial<Launch>) ? (value as Launch) : null;
   }
-  // Earlier versions had a kind of its own for each harm, and a file, which holds nothing but that.
-  const lift = { undo: 'lift', on: String(on), process, ...(typeof harm === 'string' ? { harm } : {}) } as const;
+  if (undo !== 'lift') {
+    return null;
+  }
+  const lift = { undo, on: String(on), process, ...(typeof harm === 'string' ? { harm } : {}) } as const;
   if (typeof file === 'string') {
     return { ...lift, file };
   }

@@ -1,4 +1,5 @@
 import { type Journal, type JournalEntry, undoSchema } from '@qflow/core';
+import { entryOf } from './journal-lines.ts';
 import { openSyncedLines, readLines } from './synced-lines.ts';
 
 export interface UndoJournal extends Journal {
@@ -37,7 +38,7 @@ export function readUndoJournal(path: string): ReadUndoJournal {
   const entries: JournalEntry[] = [];
   const strange: string[] = [];
   for (const value of values) {
-    const entry = entryOf(value);
+    const entry = validEntry(value);
     if (entry === null) {
       strange.push(JSON.stringify(value));
     } else {
@@ -55,14 +56,16 @@ export function unfinished(entries: readonly JournalEntry[]): readonly Registere
     .reverse();
 }
 
-function entryOf(value: unknown): JournalEntry | null {
+function validEntry(value: unknown): JournalEntry | null {
   if (typeof value !== 'object' || value === null || !Number.isSafeInteger((value as JournalEntry).id)) {
     return null;
   }
   const entry = value as JournalEntry;
   switch (entry.entry) {
-    case 'registered':
-      return undoSchema.safeParse(entry.undo).success ? entry : null;
+    case 'registered': {
+      const { data: undo } = undoSchema.safeParse(entryOf(value).undo);
+      return undo === undefined ? null : { ...entry, undo };
+    }
     case 'undone':
       return entry;
     case 'failed':

@@ -3,22 +3,8 @@ import type { OpenEntry } from './journal-lines.ts';
 import { isIdentity } from './run-records.ts';
 import { processUndoIn } from './undo-executors.ts';
 
-/** Kinds of released journals, from before `lift`. Their faults were all inside the cluster or the framework. */
-const releasedKinds: readonly unknown[] = [
-  'processes.hasten',
-  'trace.disarm',
-  'disks.wipe',
-  'disks.hasten',
-  'clocks.correct',
-  'disks.free',
-  'resources.restore',
-  'links.remove',
-  'byzantine.relent',
-  'steps.abort',
-];
-
-/** Lifts that released journals hold without `endsWithCluster`. */
-const releasedLifts = /^(links\..+|processes\.slow|disks\.flip|steps\.run-away)$/;
+/** Faults that exist only inside the cluster's processes or the framework. */
+const faultsInsideCluster = /^(links\..+|processes\.slow|disks\.flip|steps\.run-away)$/;
 
 /**
  * Whether the fault of this entry is gone, once the cluster's processes are verified to be ended or restored.
@@ -35,10 +21,10 @@ export function endsWithCluster({ undo }: OpenEntry): boolean {
     case 'lift':
       return (
         undo.endsWithCluster === true ||
-        (typeof undo.harm === 'string' && releasedLifts.test(undo.harm)) ||
+        (typeof undo.harm === 'string' && faultsInsideCluster.test(undo.harm)) ||
         (isIdentity(undo.process) && stateOf(undo.process) === 'gone')
       );
     default:
-      return releasedKinds.includes(undo.undo);
+      return false;
   }
 }

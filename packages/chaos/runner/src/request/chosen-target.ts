@@ -179,12 +179,15 @@ function own(
   };
 }
 
-/** A target brings experiments that the registry does not hold. Modules of earlier releases may repeat a built-in name. */
+/** A target brings experiments that the registry does not hold. Only a caller of the library may repeat a name. @throws Misuse */
 function refuseRepeated(experiments: readonly Experiment[], registry: Registry, target: Target): void {
   const names = experiments.map(({ name }) => name);
   for (const name of names.filter((one, index) => names.indexOf(one) !== index)) {
     const plugin = registry.experiments.pluginOf(name);
-    if (plugin === undefined || plugin === suitesPlugin.name || plugin === CALLER) continue;
+    if (plugin === CALLER) continue;
+    if (plugin === undefined || plugin === suitesPlugin.name) {
+      throw new Misuse(name, `target "${target.name}" repeats the experiment "${name}"; rename it`);
+    }
     throw new Misuse(
       plugin,
       `plugin "${plugin}" repeats the experiment "${name}" of target "${target.name}"; rename it`,

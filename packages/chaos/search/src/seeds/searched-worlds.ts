@@ -26,9 +26,8 @@ export async function searchedWorlds(request: RunRequest, program: Program, work
     ...(forMs < Infinity ? [`${Math.round(forMs / 1_000)} s`] : []),
     ...(mostRuns === null ? [] : [`${mostRuns} ${mostRuns === 1 ? 'run' : 'runs'}`]),
   ];
-  // Scripts of earlier releases read the size of the corpus from these words.
   const beginning =
-    search.waiting === 0 ? '' : `, ${search.waiting} kept world${search.waiting === 1 ? '' : 's'} first`;
+    search.waiting === 0 ? '' : `, ${search.waiting} kept scenario${search.waiting === 1 ? '' : 's'} first`;
   return {
     what: `searched for ${limits.join(' or ')} from seed ${seed}${beginning}`,
     areSeeds: false,

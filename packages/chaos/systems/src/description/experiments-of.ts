@@ -18,13 +18,13 @@ export function experimentsOf(
   }: Pick<OwnSystem, 'target' | 'operations' | 'experiments' | 'checks'>,
   everybodys: readonly Experiment[],
 ): readonly Experiment[] {
-  const builtIn = portableExperiments(target, everybodys, experiments);
+  const builtIn = portableExperiments(target, everybodys);
   const { application, isApplication } = applicationOf(target) ?? {};
   const areIndependent = isApplication === true && application?.requests.leader === undefined;
   const marked = (one: Experiment): Experiment => withNeedsOf(target, one, areIndependent);
   const hasLeader = marked({ ...writesAndNodes, about: 'leader' }).inapplicable === undefined;
   const writes = [hasLeader ? writesAndNodes : writesAndLoneNodes, writesAndLinks];
-  const given = withStorageSuite([...builtIn, ...writes, ...experiments], target).map(marked);
+  const given = [...withStorageSuite([...builtIn, ...writes], target), ...experiments].map(marked);
   const derived = (application === undefined ? [] : [...appSuite(application), ...startupSuite(application)]).filter(
     ({ name }) => !given.some((one) => one.name === name),
   );

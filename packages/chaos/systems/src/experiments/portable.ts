@@ -8,14 +8,10 @@ const MOST_NODES = 64;
 
 /**
  * The built-in experiments for a system other than Qflow. One that rests on Qflow's events or workloads gives way to its
- * portable version. An experiment of the user's keeps its name.
+ * portable version.
  */
-export function portableExperiments(
-  target: Target,
-  registered: readonly Experiment[],
-  own: readonly Experiment[],
-): readonly Experiment[] {
-  const guarantees = guaranteeExperiments(target).filter(({ name }) => !own.some((one) => one.name === name));
+export function portableExperiments(target: Target, registered: readonly Experiment[]): readonly Experiment[] {
+  const guarantees = guaranteeExperiments(target);
   const runsSteps = target.offers?.includes('resources.processor') !== false;
   const isBlind = ({ checks }: Experiment): boolean =>
     checks.some(({ reads = [] }) => reads.some((event) => target.reports?.includes(event) === false));

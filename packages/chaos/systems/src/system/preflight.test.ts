@@ -74,7 +74,7 @@ function preflightOf(outcomeAt: (node: string) => Outcome) {
 
 test.each([
   ['busy', 'n2 did not serve within 15 s: busy'],
-  [`${NOT_UNDERSTOOD}: 303`, `${NOT_UNDERSTOOD}: 303`],
+  [`${NOT_UNDERSTOOD}: 303`, `n2 did not serve within 15 s: ${NOT_UNDERSTOOD}: 303`],
 ])('a client without causes whose error is "%s" does not serve', async (error, reason) => {
   const preflight = preflightOf((node) => (node === 'n1' ? { type: 'ok', value: null } : { type: 'fail', error }));
 

@@ -74,8 +74,8 @@ export interface BlockDisks {
   digests(node: ClusterNode): Promise<Readonly<Record<string, string>>>;
 }
 
-/** The controls that Qflow adds to a cluster. Three of them have to keep fitting the deprecated members of `Cluster`. */
-export interface QflowControls extends Pick<Cluster, 'seats' | 'steps' | 'witnesses'> {
+/** The controls that Qflow adds to a cluster. */
+export interface QflowControls {
   readonly seats: SeatControl;
   readonly operator: OperatorControl;
   readonly steps: StepControl;
@@ -83,9 +83,7 @@ export interface QflowControls extends Pick<Cluster, 'seats' | 'steps' | 'witnes
   readonly blocks: BlockDisks;
 }
 
-/** An environment that was written for an earlier release has them on the cluster itself, and on its disks. */
-export const controlsOf = (cluster: Cluster): Partial<QflowControls> =>
-  Object.assign(Object.create(cluster), cluster.disks, cluster.controls) as Partial<QflowControls>;
+export const controlsOf = (cluster: Cluster): Partial<QflowControls> => cluster.controls ?? {};
 
 /** @throws Error when the cluster lacks the control */
 export function qflowControl<Name extends keyof QflowControls>(cluster: Cluster, name: Name): QflowControls[Name] {

@@ -1,5 +1,4 @@
 import type { HookContext } from '@qflow/core';
-import { digestsOf } from '@qflow/core';
 import { blocksAt } from './blocks-on-disk.ts';
 
 const LOOK_EVERY_MS = 2_000;
@@ -20,7 +19,7 @@ export async function watchBareEnd({ cluster, history, endsWith, signal }: HookC
     const living = (await cluster.observe(OBSERVE_WITHIN_MS)).filter(({ answered }) => answered);
     const time = cluster.clock.nowNs();
     for (const { node, ...observed } of living) {
-      const { documents = null, events: delivered = null } = digestsOf(observed);
+      const { documents = null, events: delivered = null } = observed.digests ?? {};
       const blocks = await blocksAt(cluster, node);
       const value = { documents, delivered, blocks, of: cluster.nodes.length };
       history.nodeEvent({ node: node.name, event: 'standing', value, honest: true, time });

@@ -28,7 +28,7 @@ test('what is published at one node is read on every node, and each client reads
 });
 
 test('nodes that do not know of each other yet whether they have the same are told apart', async () => {
-  const delivered = async () => new Set((await cluster.observe(1_000)).map((seen) => seen.delivered)).size;
+  const delivered = async () => new Set((await cluster.observe(1_000)).map((seen) => seen.digests?.events)).size;
   await clientOf(0)('publish', 'a');
   expect(await delivered()).toBeGreaterThan(1);
   await cluster.clock.sleep(1_000);

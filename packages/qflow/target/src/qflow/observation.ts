@@ -7,7 +7,7 @@ export interface NodeHealth
   extends Pick<NodeStatus, 'leader' | 'finalized' | 'connected' | 'condition' | 'reachesQuorum'> {
   /** The verdict of the HTTP API; absent in simulation. */
   readonly status?: string;
-  /** Why it is not ready; absent from earlier releases. */
+  /** Why it is not ready. */
   readonly reasons?: readonly string[];
   /** Names all that it has of documents, once its peers have the same; absent from a node that does not say so. */
   readonly documents?: string | null;
@@ -41,9 +41,6 @@ export function observationOf(node: ClusterNode, health: NodeHealth): Observatio
     ...(clock === undefined ? {} : { clock }),
     ...(executionsUnderWay === undefined ? {} : { underWay: executionsUnderWay + copiesToCome }),
     digests,
-    // Programs written for earlier releases read these two.
-    ...(digests.documents === undefined ? {} : { documents: digests.documents }),
-    ...(digests.events === undefined ? {} : { delivered: digests.events }),
   };
 }
 

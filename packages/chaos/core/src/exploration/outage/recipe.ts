@@ -8,7 +8,6 @@ import { drawConditions } from '../draw-conditions.ts';
 import type { DrawRequest } from '../request.ts';
 import { drawStormyWorld } from '../storm/draw-course.ts';
 import { drawMoment, one } from '../storm/weather.ts';
-import { THROUGHOUT_STREAM } from './released-streams.ts';
 
 /** One fault that comes again and again, each time at any node. */
 export interface Strand {
@@ -42,7 +41,8 @@ export function drawRecipe(
   const length = random.stream('strands').between(leastStrands, STRANDS.most);
   const conditions = drawConditions(experiment.cluster.nodes, experiment.harmMs, random);
   const strands = Array.from({ length }, (_, place) => drawStrand(target, registry, random.stream(`strand ${place}`)));
-  const lasting = random.stream(THROUGHOUT_STREAM);
+  // Stored seeds depend on this name.
+  const lasting = random.stream('liar');
   if (lasting.unit() < FAULTY_THROUGHOUT) {
     const fault = pickGenerator(registry.generators.throughout, lasting)(lasting, target.messages ?? []);
     strands[0] = { fault: { ...fault, nodes: one }, lastsMs: 2 * experiment.harmMs, restMs: 100 };

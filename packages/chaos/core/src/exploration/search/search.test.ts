@@ -72,7 +72,7 @@ test('the same seed searches in the same way', () => {
   expect(tried(3)).not.toEqual(tried(4));
 });
 
-test('an experiment begins with its own kept worlds, but for outages that it does not allow', () => {
+test('an experiment begins with its own kept scenarios, but for outages that it does not allow', () => {
   const configuration = plainConfiguration(one);
   const kept = (seed: number, more: Partial<KeptWorld> = {}) => ({
     experiment: one.name,

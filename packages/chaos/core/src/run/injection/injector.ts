@@ -3,10 +3,8 @@ import { bounded, messageOf, TookTooLong } from '../../cluster/bounded.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { RunHealing } from '../../cluster/healing.ts';
 import type { HistoryRecorder } from '../../cluster/recorder.ts';
-import { withReleasedControls } from '../../cluster/released-controls.ts';
 import { serviceIn } from '../../cluster/services.ts';
 import { greatestDurationMs, type Schedule } from '../../experiment/schedule.ts';
-import { faultCatalogue } from '../../faults/catalogue.ts';
 import { describeFault } from '../../faults/describe.ts';
 import type { Fault, Proof } from '../../faults/fault.ts';
 import type { Progress } from '../../result/reporter.ts';
@@ -205,7 +203,7 @@ export class FailureInjector {
       const watchForLapse = lapseWatcher(cluster, injection, sinceStartMs);
       const withinMs = this.#bounds.injectWithinMs + (fault.timeoutMs ?? 0);
       const captured = await bounded(cluster.clock, withinMs, `injecting "${fault.name}"`, () => {
-        injecting = fault.inject(this.#clusterFor(fault), injection.victims, injection.scope);
+        injecting = fault.inject(this.#options.cluster, injection.victims, injection.scope);
         return injecting;
       });
       if (history.injectionCount() === before) throw new Error('it asked nothing of the cluster, so nothing was done');
@@ -233,7 +231,7 @@ export class FailureInjector {
     const { fault } = injection.opportunity.entry;
     const withinMs = this.#bounds.proveWithinMs + (fault.timeoutMs ?? 0);
     const found = await bounded(cluster.clock, withinMs, `proving "${fault.name}"`, () =>
-      fault.prove(this.#clusterFor(fault), injection.victims, captured),
+      fault.prove(this.#options.cluster, injection.victims, captured),
     ).catch((thrown): Proof => ({ proved: false, reason: messageOf(thrown) }));
 
     const proof = soundProof(found);
@@ -273,7 +271,7 @@ export class FailureInjector {
     const shared = injection.victims.filter((node) => ended.victims.includes(node));
     try {
       await bounded(cluster.clock, this.#bounds.injectWithinMs, `injecting "${fault.name}"`, () =>
-        fault.inject(this.#clusterFor(fault), shared, injection.scope),
+        fault.inject(this.#options.cluster, shared, injection.scope),
       );
     } catch (thrown) {
       if (!healing.isClosed) injection.proof = { proved: false, reason: `it ended early: ${messageOf(thrown)}` };
@@ -309,18 +307,12 @@ export class FailureInjector {
       const { proveWithinMs } = this.#bounds;
       return soundProof(
         await bounded(cluster.clock, proveWithinMs, `looking for what "${fault.name}" left`, () =>
-          fault.proveHealed!(this.#clusterFor(fault), victims, captured),
+          fault.proveHealed!(this.#options.cluster, victims, captured),
         ),
       );
     } catch (thrown) {
       return { proved: false, reason: messageOf(thrown) };
     }
-  }
-
-  /** A fault of the user's own may have been written for an earlier version. */
-  #clusterFor({ data }: Fault): Cluster {
-    const { cluster } = this.#options;
-    return Object.hasOwn(faultCatalogue, data.kind) ? cluster : withReleasedControls(cluster);
   }
 
   #healWhenLate(injection: Injection, injecting: Promise<Json> | undefined): void {

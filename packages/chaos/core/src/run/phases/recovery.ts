@@ -1,5 +1,4 @@
 import type { Observation } from '../../cluster/cluster.ts';
-import { digestsOf } from '../../cluster/released-observation.ts';
 import { policyOf } from '../../experiment/run-policy.ts';
 import { SUCCESS_TOLERANCE } from '../../metrics/outages.ts';
 import { NotSteady, type RecoveryOutcome, type Stage } from '../stage.ts';
@@ -207,7 +206,10 @@ function apart(observations: readonly Observation[]): string | null {
   const busy = observations.find(({ underWay = 0 }) => underWay > 0);
   return (
     (busy === undefined ? null : `${busy.node.name} says that ${busy.underWay} are still under way`) ??
-    unlike(observations, (one, first) => one.height !== first.height || digestsDiffer(digestsOf(one), digestsOf(first)))
+    unlike(
+      observations,
+      (one, first) => one.height !== first.height || digestsDiffer(one.digests ?? {}, first.digests ?? {}),
+    )
   );
 }
 
@@ -228,7 +230,7 @@ const show = ({ height, condition, ...observed }: Observation): string =>
   [
     condition,
     height === undefined ? undefined : `at height ${height}`,
-    ...Object.entries(digestsOf(observed)).map(([part, digest]) => `with ${part} ${digest}`),
+    ...Object.entries(observed.digests ?? {}).map(([part, digest]) => `with ${part} ${digest}`),
   ]
     .filter((part) => part !== undefined)
     .join(' ');

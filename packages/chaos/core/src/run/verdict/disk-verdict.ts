@@ -1,6 +1,6 @@
 import { type Checker, type FaultEvent, FINAL_READS, type History, isFaultEvent, operations } from '@qflow/checkers';
 import { messageOf } from '../../cluster/bounded.ts';
-import { causeOf } from '../../cluster/cause.ts';
+import { causeOf } from '../../cluster/migrate-cause.ts';
 import { NodeDidNotStart } from '../../cluster/starting.ts';
 import { diskEvents } from '../../cluster/volumes.ts';
 import type { CheckResult } from '../../result/result.ts';

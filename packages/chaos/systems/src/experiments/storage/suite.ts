@@ -73,7 +73,7 @@ const questions: readonly Question[] = [
   },
 ];
 
-/** Adds the suite `storage`. An experiment of the user's own keeps its name. */
+/** Adds the suite `storage`. A registered experiment keeps its name. */
 export const withStorageSuite = (experiments: readonly Experiment[], target: Subject): readonly Experiment[] => [
   ...experiments,
   ...storageSuite(target).filter(({ name }) => !experiments.some((other) => other.name === name)),

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describeUndo, type ProcessIdentity } from '@qflow/core';
+import type { ProcessIdentity } from '@qflow/core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { limitOpenFiles, openFilesOf, whyNothingIsLimited } from '../machine/open-files.ts';
 import { stateOf } from '../processes/identity.ts';
@@ -127,13 +127,11 @@ test.each(Object.keys(kinds))('%s', async (kind) => {
   writeFileSync(journal, lines.map((line) => `${JSON.stringify(line)}\n`).join(''), { mode: 0o600 });
   expect(readUndoJournal(journal).unreadable).toEqual([]);
   expect(unfinished(readUndoJournal(journal).entries)).toHaveLength(undos.length);
-  expect(describeUndo[kind]).toMatch(/ /);
   expect(left.isUndone?.() ?? false).toBe(false);
 
   const { leftovers } = findLeftovers(state, [place]);
-  expect(leftovers).toMatchObject([
-    { unfinished: undos.length, undos: expect.arrayContaining([expect.stringContaining(kind)]) },
-  ]);
+  const label = expect.stringMatching(new RegExp(`^(${kind}|lift .*(n1|rule-1|stranger-1))`));
+  expect(leftovers).toMatchObject([{ unfinished: undos.length, undos: expect.arrayContaining([label]) }]);
   expect((await recover(leftovers[0]!)).left).toEqual([]);
   expect(left.isUndone?.() ?? true).toBe(true);
   expect(findLeftovers(state, [place]).leftovers).toEqual([]);
@@ -141,5 +139,4 @@ test.each(Object.keys(kinds))('%s', async (kind) => {
 
 test('there were fourteen kinds', () => {
   expect(Object.keys(kinds)).toHaveLength(14);
-  expect(Object.keys(kinds).sort()).toEqual(Object.keys(describeUndo).sort());
 });

@@ -46,23 +46,3 @@ test("a target without an extension still suffers Qflow's faults", async () => {
 
   expect(await faultsOf(target, tampering)).toMatchObject(verified);
 });
-
-test("a user's fault finds the controls where earlier releases had them", async () => {
-  type Call = (...values: readonly unknown[]) => Promise<void>;
-  let found: Record<string, Record<string, Call>> = {};
-  const own: Fault = {
-    ...tampering,
-    data: { kind: 'own' },
-    async inject(cluster, [node], healing) {
-      found = cluster as never;
-      await healing.register({ undo: 'byzantine.relent', node: node!.name } as never);
-      await found.byzantine!.lie!(node, { tamper: 0.5, replay: 0, reorder: 0, withhold: 0, seed: 1 });
-      return {};
-    },
-  };
-
-  expect(await faultsOf(qflow(), own)).toMatchObject(verified);
-  for (const path of ['seats.replace', 'steps.runAway', 'witnesses.refusals', 'disks.blocks.damage']) {
-    expect(found).toHaveProperty(path, expect.any(Function));
-  }
-});

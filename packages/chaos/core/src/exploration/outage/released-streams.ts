@@ -1,2 +1,0 @@
-/** A stream's name decides its numbers, so stored seeds depend on this one. */
-export const THROUGHOUT_STREAM = 'liar';
