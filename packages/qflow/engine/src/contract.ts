@@ -121,8 +121,6 @@ export interface BlocksView {
 }
 
 export interface SeatsView {
-  /** Connected peers of an earlier release. */
-  olderPeers?(): readonly number[];
   report(): SeatsReport;
 }
 

@@ -134,7 +134,6 @@ export function createNode(
     rules: rules.flows,
     mayAct: () => core.halted === null,
     sitsOut: outcasts.has,
-    areSignaturesKnown: () => core.attesting.size >= configuration.validators - 1,
     commit(operation, number) {
       revise();
       const client = `executor-${configuration.self}`;
@@ -152,15 +151,13 @@ export function createNode(
 
   /** Goes ahead of the requests that the revision concerns, so a cluster without flows orders none. */
   const revise = (): void => {
-    if (revisionOf(head().state) < latestRevision && core.revising.size >= configuration.validators - 1) {
+    if (revisionOf(head().state) < latestRevision) {
       const operation = { kind: 'revise', revision: latestRevision } as const;
       driver.submit(encodeRequest({ client: 'validators', sequence: 0, expiresAfterView: steadyExpiry(), operation }));
     }
   };
 
   const accuser = createAccuser({
-    // The first release would refuse every block with an accusation in it.
-    mayAccuse: (seat) => core.newer.size + (core.newer.has(seat) ? 0 : 1) >= configuration.validators - 1,
     submit(evidence) {
       const client = `validator-${configuration.self}`;
       const operation = { kind: 'accuse', evidence } as const;
@@ -350,10 +347,7 @@ export function createNode(
 
     blocks: blocks.view,
 
-    seats: {
-      ...seatsView(ports.crypto.hash, configuration, head),
-      olderPeers: () => [...core.connected].filter((peer) => !core.revising.has(peer)),
-    },
+    seats: seatsView(ports.crypto.hash, configuration, head),
 
     status() {
       const { header, key } = core.head.sealed;

@@ -14,6 +14,6 @@ test.each([
     const message = { block: {}, vote: { kind: 'notarize', view: 8 }, justify: [{ kind, view: 7 }] };
     const effects = [stores(voted, 7), stores('notarize', 8), { type: 'broadcast-proposal', message }];
 
-    expect(leavingAhead(effects as Effect<unknown>[], [1, 2, 3], new Set([1, 2, 3])) !== null).toBe(leaves);
+    expect(leavingAhead(effects as Effect<unknown>[], [1, 2, 3]) !== null).toBe(leaves);
   },
 );

@@ -35,11 +35,10 @@ function isPromise<State>(effect: Effect<State>): boolean {
 
 /** A block that leaves before its proposer's vote is durable. */
 export interface LeavingAhead<State> {
-  readonly to: readonly NodeIndex[];
   readonly message: Ahead;
   /** Told before it leaves. */
   readonly told: readonly Effect<State>[];
-  /** What is left to do: the vote follows, and peers of the first release get both together. */
+  /** What is left to do: the vote follows. */
   readonly left: readonly Effect<State>[];
 }
 
@@ -47,11 +46,9 @@ export interface LeavingAhead<State> {
 export function leavingAhead<State>(
   effects: readonly Effect<State>[],
   peers: readonly NodeIndex[],
-  newer: ReadonlySet<NodeIndex>,
 ): LeavingAhead<State> | null {
   const proposal = effects.find((effect) => effect.type === 'broadcast-proposal');
-  const to = peers.filter((peer) => newer.has(peer));
-  if (proposal === undefined || to.length === 0) {
+  if (proposal === undefined || peers.length === 0) {
     return null;
   }
   const { block, vote, justify } = proposal.message;
@@ -62,14 +59,10 @@ export function leavingAhead<State>(
     return null;
   }
   const isTold = (effect: Effect<State>): boolean => effect.type === 'trace' && effect.event === 'proposed';
-  const others = peers.map((peer): Effect<State> => {
-    const message = newer.has(peer) ? ({ type: 'vote', vote } as const) : proposal.message;
-    return { type: 'send', to: peer, message };
-  });
+  const votes = peers.map((peer): Effect<State> => ({ type: 'send', to: peer, message: { type: 'vote', vote } }));
   return {
-    to,
     message: { type: 'ahead', block, justify },
     told: effects.filter(isTold),
-    left: effects.flatMap((effect) => (effect === proposal ? others : isTold(effect) ? [] : [effect])),
+    left: effects.flatMap((effect) => (effect === proposal ? votes : isTold(effect) ? [] : [effect])),
   };
 }

@@ -11,9 +11,7 @@ import type { Vote } from './vote.ts';
 /** Signs, stores and counts a vote of this node. The caller asked the rules, and sends it. */
 export function castVote<State>(core: Core<State>, kind: VoteKind, view: number, digest: Digest): Vote {
   const message = core.statements.bytes({ kind, view, digest });
-  // Peers of the first release would not know the vote for one.
-  const asVoter = core.newer.size >= core.configuration.validators - 1;
-  const vote: Vote = { kind, view, digest, ...signVote(core.crypto, message, kind, asVoter) };
+  const vote: Vote = { kind, view, digest, ...signVote(core.crypto, message, kind) };
   core.changed = true;
   forwardToAll(core);
   core.effects.push({ type: 'persist', record: { type: 'vote', vote } });

@@ -7,8 +7,7 @@ import type { Digest } from '@qflow/ports';
 export type VoteKind = 'notarize' | 'nullify' | 'finalize';
 
 /**
- * By what a vote or a certificate proves itself. `voters`: by the own keys of those who said it. Absent: by the group's key, as
- * all of them do in the first release.
+ * By what a vote or a certificate proves itself. `voters`: by the own keys of those who said it. Absent: by the group's key.
  */
 export interface Signed {
   readonly signedBy?: 'voters';

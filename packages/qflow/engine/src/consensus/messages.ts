@@ -24,7 +24,7 @@ export interface Propose {
   readonly justify: readonly Certificate[];
 }
 
-/** The same ahead of the leader's vote, which follows once it is durable. The first release does not know it. */
+/** The same ahead of the leader's vote, which follows once it is durable. */
 export interface Ahead {
   readonly type: 'ahead';
   readonly block: SealedBlock;

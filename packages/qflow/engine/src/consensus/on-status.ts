@@ -50,10 +50,6 @@ export function onStatus<State>(core: Core<State>, from: NodeIndex, status: Stat
   }
   if (status.question > 0) {
     noteObserver(core, from, status.question >= ofObservers);
-    setMember(core.newer, from, status.question >= lowestQuestion.ofVoters);
-    setMember(core.outlining, from, status.question >= lowestQuestion.ofOutlines);
-    setMember(core.attesting, from, status.question >= lowestQuestion.ofLegSignatures);
-    setMember(core.revising, from, status.question % ofObservers >= lowestQuestion.ofRevision);
   }
   core.peerFinalized[from] = Math.max(core.peerFinalized[from] ?? 0, status.finalized?.view ?? 0);
   for (const vote of status.votes) {
@@ -79,17 +75,10 @@ export function onStatus<State>(core: Core<State>, from: NodeIndex, status: Stat
 
 /** What `answers` says when the peer asked nothing: it wants no answer either, or two idle nodes would go on for ever. */
 const unasked = 1;
-/**
- * From which question on a peer signs votes with its own key and knows `ahead`, from which on it knows `outline`, too, and from which on
- * legs of flows signed with executors' own keys. Each release repeats any question, and asks by its own numbers: so each peer tells
- * what it understands.
- */
-export const lowestQuestion = { ofVoters: 2 ** 32, ofOutlines: 2 ** 33, ofLegSignatures: 2 ** 34, ofRevision: 2 ** 35 };
+/** Part of the wire format: a peer may take a smaller question for that of a node that knows only shares of the group's key. */
+export const lowestQuestion = 2 ** 35;
 /** Added to the questions of a node that observes: nobody need wait for it to propose. */
 const ofObservers = 2 ** 48;
-
-const setMember = (peers: Set<NodeIndex>, peer: NodeIndex, isMember: boolean): unknown =>
-  isMember ? peers.add(peer) : peers.delete(peer);
 
 const certificatesOf = ({ finalized, notarized, nullified }: Status): readonly Certificate[] =>
   [finalized, notarized, nullified].filter((certificate) => certificate !== null);

@@ -39,9 +39,6 @@ export function recover<State>(
         }
         break;
       case 'certificate':
-        if (record.certificate.signedBy === 'voters') {
-          noteAllNewer(core);
-        }
         if (record.certificate.view > over) {
           recordCertificate(core, record.certificate, core.configuration.self);
           if (record.certificate.kind === 'finalize') {
@@ -75,15 +72,6 @@ export function recover<State>(
   core.newlyNotarized = [];
   if (remembered.complete) {
     core.observing = null;
-  }
-}
-
-/** Nobody votes so before all are newer than the first release: a peer that is down now needs not say it again. */
-function noteAllNewer<State>({ configuration, newer }: Core<State>): void {
-  for (let peer = 0; peer < configuration.validators; peer += 1) {
-    if (peer !== configuration.self) {
-      newer.add(peer);
-    }
   }
 }
 

@@ -5,7 +5,7 @@ import { outlinedFromBytes, outlineOf } from './outlined.ts';
 import type { Core } from './state.ts';
 import { trafficOf } from './traffic.ts';
 
-/** Puts the messages of consensus on the network, each in the form that its peer knows. */
+/** Puts the messages of consensus on the network. */
 export function createSender<State>(core: Core<State>, ports: Ports, encodings: Encodings) {
   const { configuration } = core;
   const peers = Array.from({ length: configuration.validators }, (_, index) => index).filter(
@@ -21,12 +21,9 @@ export function createSender<State>(core: Core<State>, ports: Ports, encodings: 
 
   const sendHalfway = (to: readonly NodeIndex[], message: Propose | Ahead): void => {
     const isLarge = message.block.bytes.length >= (configuration.limits.outlinedFromBytes ?? outlinedFromBytes);
-    const knowsOutlines = (peer: NodeIndex): boolean => isLarge && core.outlining.has(peer);
-    const outline = to.some(knowsOutlines) ? encodings.message(outlineOf(ports.crypto.hash, message)) : null;
-    const whole = outline === null || !to.every(knowsOutlines) ? encodings.message(message) : null;
+    const bytes = encodings.message(isLarge ? outlineOf(ports.crypto.hash, message) : message);
     const half = Math.ceil(to.length / 2);
-    const send = (peer: NodeIndex): void =>
-      ports.network.send(peer, (knowsOutlines(peer) ? outline : whole)!, 'consensus');
+    const send = (peer: NodeIndex): void => ports.network.send(peer, bytes, 'consensus');
     to.slice(0, half).forEach(send);
     const { view, height } = message.block.header;
     ports.trace.emit('proposal-half-sent', { view, height, digest: message.block.key });

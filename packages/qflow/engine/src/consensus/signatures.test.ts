@@ -72,7 +72,7 @@ describe('votes under the keys of their voters', () => {
     expect(withGroupProof(first, statement('finalize'), certificateOf(votes))).toBeNull();
   });
 
-  test('count together with votes of the first release', () => {
+  test('count together with votes by shares', () => {
     const votes = [vote(first), vote(second, 'finalize', false), vote(third)];
     expect(certify(votes, true)).toEqual({ proof: expect.any(Uint8Array) });
     expect(certify(votes, false)).toMatchObject({ signedBy: 'voters' });
@@ -81,7 +81,7 @@ describe('votes under the keys of their voters', () => {
   });
 });
 
-test('votes of the first release alone make a certificate that it knows', () => {
+test('votes by shares alone make a certificate under the group’s key', () => {
   const votes = [first, second, third].map((crypto) => vote(crypto, 'notarize', false));
   const certified = certifyVotes(first, statement('notarize'), votes, { self: 0, needsProof: () => false });
   expect(certified).toEqual({ proof: expect.any(Uint8Array) });

@@ -20,12 +20,12 @@ interface OwnSignature {
 const ownSignature: Codec<OwnSignature> = struct({ signature: bytes({ atMost: 126 }), seal: bytes({ atMost: 126 }) });
 const none = new Uint8Array(0);
 
-/** Signs a statement as this node. @param asVoter with its own key, if it has one; else as the first release does */
+/** Signs a statement as this node. @param asVoter with its own key, if it has one; else with its share of the group's key */
 export function signVote(
   crypto: Crypto,
   statement: Uint8Array,
   kind: VoteKind,
-  asVoter: boolean,
+  asVoter = true,
 ): Signed & Pick<Vote, 'share'> {
   const { voters } = crypto;
   if (voters === undefined || !asVoter) {

@@ -30,7 +30,7 @@ export interface CoreParts<State> {
   readonly outcomes: Outcomes<State> | null;
   /** Whether a client of this node waits for the answer to a request. */
   readonly isAwaited: (request: Uint8Array) => boolean;
-  /** From `lowestQuestion.ofRevision`: drawn anew for each life, so that an answer to an earlier one does not count. */
+  /** From `lowestQuestion`: drawn anew for each life, so that an answer to an earlier one does not count. */
   readonly question: number;
 }
 
@@ -137,14 +137,6 @@ export interface Core<State> extends CoreParts<State> {
   readonly connected: Set<NodeIndex>;
   /** Leaders that let a view time out, and have sent nothing since. */
   readonly silentLeaders: Set<NodeIndex>;
-  /** Peers that know the messages and the votes which the first release does not, as far as they have said so. */
-  readonly newer: Set<NodeIndex>;
-  /** Those of them that know outlines of blocks. */
-  readonly outlining: Set<NodeIndex>;
-  /** Those of them that know legs of flows which executors sign with keys of their own. */
-  readonly attesting: Set<NodeIndex>;
-  /** Peers that know the first revision of the ledger's rules. */
-  readonly revising: Set<NodeIndex>;
   /** By peer: when it last said that it only observes. */
   readonly observersHeardMs: Map<NodeIndex, number>;
   /** By peer: the view of the last block that it said is final. */
@@ -246,10 +238,6 @@ export function createCore<State>(parts: CoreParts<State>): Core<State> {
     outlined: new Map(),
     connected: new Set(),
     silentLeaders: new Set(),
-    newer: new Set(),
-    outlining: new Set(),
-    attesting: new Set(),
-    revising: new Set(),
     observersHeardMs: new Map(),
     busySinceMs: null,
     peerFinalized: Array.from({ length: configuration.validators }, () => 0),

@@ -10,7 +10,7 @@ const voteKinds: readonly VoteKind[] = ['notarize', 'nullify', 'finalize'];
 
 type Head = Pick<Vote, 'kind' | 'signedBy'>;
 
-/** 1 to 3 are the kinds under the group's key, 4 to 6 the same ones under the voters' own: the first release knows no others than its. */
+/** 1 to 3 are the kinds under the group's key, 4 to 6 the same ones under the voters' own. */
 const head: Codec<Head> = {
   write(writer, { kind, signedBy }) {
     writer.byte(voteKinds.indexOf(kind) + 1 + (signedBy === undefined ? 0 : voteKinds.length));

@@ -32,10 +32,10 @@ export function attest(
   work.resendAtMs = executor.nowMs + executor.resendMs;
 }
 
-const usualSigning = ({ crypto, areSignaturesKnown }: Executor): LegSigning =>
-  crypto.voters !== undefined && areSignaturesKnown() ? 'leg-signature' : 'leg-share';
+const usualSigning = ({ crypto }: Executor): LegSigning =>
+  crypto.voters !== undefined ? 'leg-signature' : 'leg-share';
 
-/** Who signs with a share may not have heard yet that all nodes know signatures: this node does so too, or they would never be enough. */
+/** Where a peer signs with its share, this node does so too: a certificate cannot mix shares and signatures. */
 export function attestAsOthersDo(executor: Executor, work: Work): void {
   for (const [key, group] of [...work.groups]) {
     if (group.type === 'leg-share' && !work.signed.some((signed) => signed.key === key)) {

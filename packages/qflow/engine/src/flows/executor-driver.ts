@@ -29,7 +29,6 @@ export interface ExecutorDriverParts {
   /** The same that the node's ledger asks. */
   readonly certificates: LegCertificates;
   sitsOut(node: NodeIndex): boolean;
-  areSignaturesKnown(): boolean;
   /** False once the node has stopped for good, whatever for. */
   mayAct(): boolean;
   /** Has a certified leg ordered. @param number counts the legs of its execution */

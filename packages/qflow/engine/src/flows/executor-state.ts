@@ -60,8 +60,6 @@ export interface ExecutorParts {
   readonly certificates: LegCertificates;
   /** Whether a validator takes no part: it is in quarantine. */
   sitsOut(node: NodeIndex): boolean;
-  /** Whether all nodes know legs that executors sign with keys of their own: the first release does not. */
-  areSignaturesKnown(): boolean;
 }
 
 /** Shares that say the same, signed alike. */

@@ -38,16 +38,15 @@ class Hand {
   nowMs = 0;
   readonly effects: ExecutorEffect[] = [];
 
-  /** @param areSignaturesKnown whether it has heard that all nodes know signatures of executors' own */
-  constructor(self: NodeIndex, connected: readonly NodeIndex[] = [0, 1, 2, 3], areSignaturesKnown = false) {
-    const crypto = withVoters(world.of(self));
+  /** @param signsAsVoter with its own key; otherwise with its share of the group's key */
+  constructor(self: NodeIndex, connected: readonly NodeIndex[] = [0, 1, 2, 3], signsAsVoter = true) {
+    const crypto = signsAsVoter ? withVoters(world.of(self)) : world.of(self);
     this.#executor = createExecutor({
       configuration: { ...place, self, timing: defaultTiming, limits: defaultLimits },
       crypto,
       rules: soundRules.flows,
       certificates: legCertificates(crypto, place),
       sitsOut: () => false,
-      areSignaturesKnown: () => areSignaturesKnown,
     });
     for (const peer of connected) {
       this.#executor.connected.add(peer);
@@ -155,8 +154,8 @@ describe('an executor', () => {
 
   test('signs with its own key where all nodes know that, and with a share too for one who has not heard so', () => {
     const all = [0, 1, 2, 3];
-    const signed = (...heard: readonly boolean[]) => {
-      const hands = heard.map((areKnown, place) => new Hand(order[place]!, all, areKnown));
+    const signed = (...asVoters: readonly boolean[]) => {
+      const hands = asVoters.map((asVoter, place) => new Hand(order[place]!, all, asVoter));
       for (const hand of hands) {
         for (const step of ['a', 'b', 'c']) {
           hand.finish(done(step));

@@ -36,6 +36,5 @@ const fields = struct({
 
 export const legMessageCodec: Codec<LegMessage> = union('type', {
   'leg-share': [firstLegTag, fields],
-  /** The first release does not know it. */
   'leg-signature': [firstLegTag + 1, fields],
 });

@@ -6,7 +6,7 @@ import { toleratedFaults } from '../rules.ts';
 
 /**
  * How an executor signs what a leg came to. `leg-signature`: with the key by which its peers know it. `leg-share`: with its share of the
- * group's `result` key, as the first release does, which takes ten times as long.
+ * group's `result` key, which takes ten times as long.
  */
 export type LegSigning = 'leg-share' | 'leg-signature';
 
@@ -30,8 +30,7 @@ export const isSaidBy = (keys: Keys, statement: Uint8Array, share: Share): boole
   legShareHolds(keys, 'leg-signature', statement, share) || legShareHolds(keys, 'leg-share', statement, share);
 
 /**
- * What f + 1 executors sign is certified: by the group's signature, or by theirs side by side. Never by some of each: an honest one uses
- * its own key only where all nodes understand that, and one of f + 1 is honest.
+ * What f + 1 executors sign is certified: by the group's signature, or by theirs side by side. Never by some of each.
  */
 export function certifyLeg(
   crypto: Crypto,

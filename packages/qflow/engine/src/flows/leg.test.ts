@@ -28,7 +28,7 @@ test('a certificate says of how many steps it has the results', () => {
   expect(certificates.verify({ ...said, steps: 2 }, new Uint8Array(2))).toBe(false);
 });
 
-test('one of the first release, which did not say that, holds still', () => {
+test('a stored one that does not say that holds still', () => {
   const first = legStatementBytes(place, said).slice(0, -1);
   const certificates = legCertificates(signedAlone(first), place);
 

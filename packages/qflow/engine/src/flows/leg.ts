@@ -34,7 +34,7 @@ const fieldsAtFirst = {
   digest: fixedBytes(32),
 };
 const statementCodec = struct({ ...fieldsAtFirst, steps: uint(legBounds.steps) });
-/** What the first release signed, which said nothing of their number. */
+/** The statement of a stored leg that does not count its steps. */
 const firstStatementCodec = struct(fieldsAtFirst);
 const purpose = 'qflow leg of a flow';
 
@@ -81,7 +81,7 @@ export function legCertificates(
         sound.has(key) ||
         areSignaturesOf(verifier.voters, bytes, proof, executors) ||
         verifier.verify('result', bytes, proof) ||
-        // A leg that was certified before a cluster of the first release was started anew goes on.
+        // Stored ledgers hold legs that were certified without their number of steps.
         verifier.verify('result', encode(firstStatementCodec, { purpose, ...place, ...said }), proof);
       if (isSound) {
         add(key);

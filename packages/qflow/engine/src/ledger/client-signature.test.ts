@@ -43,7 +43,7 @@ test('a name that is no key is anybody’s, and its requests are written as ever
   const request = { client: 'c', ...asked };
 
   expect(holds(request)).toBe(true);
-  // As the first release wrote it.
+  // As stored ledgers hold it.
   expect(Buffer.from(encodeRequest(request)).toString('hex')).toBe('01630109' + '02' + '016b' + '01' + '0176');
 });
 

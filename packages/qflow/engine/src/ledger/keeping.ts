@@ -56,7 +56,7 @@ export function hasRoomFor(
 
 /**
  * What a request comes to whose name was used earlier in the same block: no later block has one. It is refused, or somebody
- * could prove that it was done. Clusters without this bound go by the ledger of the first release, which gives it the answer
+ * could prove that it was done. A cluster that is configured without this bound gives it the answer
  * of the other.
  */
 export function ofUsedName({ keptBytes }: KeepingLimits, { request, result }: Remembered, digest: Digest): Result {

@@ -81,7 +81,7 @@ const unsignedCodec: Codec<Omit<Request, 'signature'>> = struct({
 
 const signatureCodec = fixedBytes(64);
 
-/** Who has a key for a name signs. All others are written as the first release wrote them. */
+/** Who has a key for a name signs. All other requests are encoded without a signature. */
 const requestCodec: Codec<Request> = {
   write(writer, request) {
     unsignedCodec.write(writer, request);

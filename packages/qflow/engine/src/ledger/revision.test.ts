@@ -1,8 +1,5 @@
-import type { Ports, Sandbox } from '@qflow/ports';
+import type { Sandbox } from '@qflow/ports';
 import { expect, test } from 'vitest';
-import { decode, encode } from '../codec/codec.ts';
-import { messageCodec } from '../consensus/messages.ts';
-import { firstLegTag } from '../flows/leg-message.ts';
 import { parseFlow } from '../flows/parse-flow.ts';
 import { FlowCluster, flowText } from '../flows/testing/flow-cluster.ts';
 import { requestBounds } from './fields.ts';
@@ -70,39 +67,4 @@ test('a leader whose disk fails while it proposes the revision refuses the flow'
   cluster.world.disk(leader).failWrites('EIO');
 
   expect(() => cluster.ask({ kind: 'create-flow', flow: waiting }, leader)).toThrow('"reason":"storage-failed"');
-});
-
-/** Announces itself with this question, as a node of the release before the revision does. */
-function announcing(question: number, ports: Ports): Ports {
-  const codec = messageCodec(ports.crypto.hash);
-  const send: Ports['network']['send'] = (to, bytes, traffic) => {
-    const message = bytes[0]! < firstLegTag ? decode(codec, bytes) : null;
-    const asks = message?.type === 'status' && message.question > 0;
-    ports.network.send(to, asks ? encode(codec, { ...message, question }) : bytes, traffic);
-  };
-  return { ...ports, network: { ...ports.network, send } };
-}
-
-test.each([
-  ['votes', 2 ** 34],
-  ['has lost its disk', 2 ** 34 + 2 ** 48],
-])('the old rules hold until the last old node, which %s, is upgraded', (_, question) => {
-  // Two, so that each node has an old peer. Seven nodes keep their quorum without these two.
-  const cluster = new FlowCluster({
-    sandbox,
-    nodes: 7,
-    wrap: (ports, self) => (self > 4 ? announcing(question, ports) : ports),
-  });
-  for (const version of versions) create(cluster, version);
-
-  expect(create(cluster, 65)).toEqual({ kind: 'refused', reason: 'flow "waiting" has 64 versions, which is the most' });
-  expect(refusalsIn(cluster)).toEqual([]);
-
-  for (const node of [5, 6]) {
-    cluster.world.crash(node);
-    cluster.restart(node);
-    cluster.run(2_000);
-  }
-  expect(create(cluster, 65).kind).toBe('flow-created');
-  expect(cluster.said('halted')).toEqual([]);
 });

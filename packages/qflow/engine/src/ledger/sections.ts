@@ -90,7 +90,7 @@ export const sections: { readonly [Name in SectionName]: Section<Entries[Name]> 
   revisions: revisionSection,
 };
 
-/** As many as there were in the first release. */
+/** The number of sections that every state root covers, also where they are empty. */
 export const firstSections = 7;
 
 /** A section without the type of its entries: for what treats all maps alike. */

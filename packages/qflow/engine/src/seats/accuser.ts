@@ -2,8 +2,6 @@ import type { NodeIndex } from '@qflow/ports';
 import { accusedBy, type Evidence } from './evidence.ts';
 
 export interface AccuserParts {
-  /** Whether the ledgers of all but the accused understand it: nobody is safe for being the last of an old release. */
-  mayAccuse(seat: NodeIndex): boolean;
   /** Has an accusation ordered. False: it would change nothing any more. */
   submit(evidence: Evidence): boolean;
 }
@@ -15,12 +13,12 @@ export interface Accuser {
   onFinalized(): void;
 }
 
-export function createAccuser({ mayAccuse, submit }: AccuserParts): Accuser {
+export function createAccuser({ submit }: AccuserParts): Accuser {
   /** The first of each liar is enough. */
   const pending = new Map<NodeIndex, Evidence>();
   const submitAll = (): void => {
     for (const [seat, evidence] of pending) {
-      if (mayAccuse(seat) && !submit(evidence)) {
+      if (!submit(evidence)) {
         pending.delete(seat);
       }
     }

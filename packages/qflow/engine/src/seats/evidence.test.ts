@@ -58,7 +58,7 @@ describe('votes convict', () => {
 
   test('nobody of a share in the place of the voter’s own signature', () => {
     const dealt = vote(liar, 'notarize', b, { asVoter: false });
-    // Empty, and then the share: how a certificate joins votes of the first release to others.
+    // Empty, and then the share: how a certificate joins votes by shares to others.
     const signature = Uint8Array.of(0, dealt.share.signature.length, ...dealt.share.signature);
     const disguised: Vote = { ...dealt, signedBy: 'voters', share: { index: 1, signature } };
     expect(isConvicted(votes(vote(liar, 'notarize', a), disguised))).toBe(false);

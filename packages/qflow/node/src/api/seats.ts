@@ -1,8 +1,8 @@
-import type { Change, Member, SeatsView } from '@qflow/engine';
+import type { Member, SeatsView } from '@qflow/engine';
 import { Hono } from 'hono';
 import * as z from 'zod';
 import { readChange, writeChange, writtenChange } from '../seats/written-change.ts';
-import { ApiError, checked } from './api-error.ts';
+import { checked } from './api-error.ts';
 import { jsonBody } from './json-body.ts';
 import type { OrderedRequests } from './ordered-requests.ts';
 import { identityFields } from './request-identity.ts';
@@ -39,18 +39,8 @@ export function seats(view: SeatsView, closings: Member['closings'], { bodyBytes
 
   routes.post('/approvals', async (context) => {
     const { approval, ...identity } = checked(approvalBody, await jsonBody(context, bodyBytes));
-    refuseHostNames(approval.change, view.olderPeers?.() ?? []);
     return carryOut(context, identity, { kind: 'approve', ...approval });
   });
 
   return routes;
-}
-
-/** An earlier release would refuse the address, compute another state, and halt until its upgrade. */
-function refuseHostNames(change: Change, olderPeers: readonly number[]): void {
-  const hasName = change.kind === 'seat' && change.newcomer.addresses.some((address) => !address.startsWith('/ip4/'));
-  if (hasName && olderPeers.length > 0) {
-    const message = `node ${olderPeers.join(', ')} runs a release without host names: upgrade it, or join with an IPv4 address`;
-    throw new ApiError(409, 'conflict', message);
-  }
 }

@@ -13,8 +13,8 @@ export const isLoopback = (host: string): boolean => host === 'localhost' || (is
 export const everyInterface = '0.0.0.0';
 
 /**
- * An address as the ledger holds it. Names do not use libp2p's `/dns4/`: earlier releases refused that, and a ledger with such a
- * refusal has to replay to the same state.
+ * An address as the ledger holds it. Names do not use libp2p's `/dns4/`: stored ledgers hold refusals of that form, and
+ * have to replay to the same state.
  */
 export const addressText = ({ host, port }: { readonly host: string; readonly port: number }): string =>
   `/${isIPv4(host) ? 'ip4' : 'host-name'}/${host}/tcp/${port}`;

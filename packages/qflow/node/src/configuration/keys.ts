@@ -20,7 +20,7 @@ const dealtKey = z.strictObject({
   shares: z.array(hex(48)).min(1).max(16).readonly(),
 });
 
-/** Keys that the genesis of the first release dealt. */
+/** Keys that one dealer made for the whole cluster. */
 const dealtKeys = z.strictObject({ quorum: dealtKey, result: dealtKey });
 
 /** What anyone may know of a cluster's keys. */

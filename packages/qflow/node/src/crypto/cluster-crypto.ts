@@ -4,7 +4,7 @@ import { seatsCrypto, seatsVerifier, seatsWatcher } from './multi-signature.ts';
 import type { SeatKey } from './seat-key.ts';
 import { dealtVerifier, dealtWatcher, thresholdCrypto } from './threshold-crypto.ts';
 
-/** What anyone may know of a cluster's keys: those that its validators made, or those that the first release dealt. */
+/** What anyone may know of a cluster's keys: those that its validators made, or those that a dealer made. */
 export type ClusterKeys = { readonly seats: readonly SeatKey[] } | DealtClusterKeys;
 
 /** The secret part of one validator, for keys of the same make. */

@@ -4,7 +4,7 @@ import { PublicKey, SecretKey, Signature, verify } from '@chainsafe/blst';
 export interface SeatKey {
   /** 48 bytes, in G1. */
   readonly seal: string;
-  /** 96 bytes: shows that whoever published the key has its secret. Null for a share that the genesis of the first release dealt. */
+  /** 96 bytes: shows that whoever published the key has its secret. Null for a share that a dealer made. */
   readonly possession: string | null;
 }
 

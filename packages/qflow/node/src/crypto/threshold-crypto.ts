@@ -6,7 +6,7 @@ import { lagrangeCoefficients } from './lagrange.ts';
 import { sha256 } from './sha256.ts';
 
 /**
- * Checks what a group signed whose keys were dealt, as in clusters of the first release: BLS12-381, public keys in G1
+ * Checks what a group signed whose keys were dealt: BLS12-381, public keys in G1
  * (draft-irtf-cfrg-bls-signature, proof of possession).
  */
 export function dealtVerifier(keys: DealtClusterKeys): Verifier {

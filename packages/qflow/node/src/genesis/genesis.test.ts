@@ -93,7 +93,7 @@ describe('genesis', () => {
   });
 });
 
-/** As clusters of the first release have them. */
+/** As clusters with dealt keys have them. */
 function dealt(quorum: Loose): Loose {
   const { cluster, secrets } = dealKeys(4, (name) => new Uint8Array(hkdfSync('sha256', 'seed', '', name, 48)));
   return { cluster: { ...cluster, quorum: { ...cluster.quorum, ...quorum } }, secret: secrets[1] };

@@ -52,7 +52,7 @@ export interface Genesis {
   readonly nodes: readonly GenesisNode[];
 }
 
-/** At least three quarters of an hour: three times as many as in clusters of the first release, whose views took three times as long. */
+/** At least three quarters of an hour. */
 const expiryViews = 3 * defaultLimits.expiryViews;
 
 /** Absolute paths when `directory` was. */

@@ -6,7 +6,7 @@ import type { SeatKey } from '../crypto/seat-key.ts';
 
 /** The keys of those who sit, by those of the genesis where nobody has come since. */
 export function sealKeysOf(first: ClusterKeys, seats: Seats): readonly SeatKey[] {
-  // Dealt shares of the first release are as good as keys of their own once others come.
+  // Dealt shares are as good as keys of their own once others come.
   const known: readonly SeatKey[] =
     'seats' in first ? first.seats : first.quorum.shares.map((seal) => ({ seal, possession: null }));
   return seats.map((seat, index) => (seat === null ? known[index]! : sealKeyOf(seat)));

@@ -24,7 +24,6 @@ import {
 } from '@qflow/engine';
 import type { Crypto, Ports } from '@qflow/ports';
 import { createWorld, idealVoters, type Traced, type World } from '@qflow/simulation';
-import { firstRelease } from './first-release.ts';
 import { Harm } from './harm.ts';
 import { drawMalice, type Malice, startMalicious } from './malicious-node.ts';
 import { closedHistory, drawOperation, valueIn } from './register-operations.ts';
@@ -38,9 +37,7 @@ export type Oracle =
   | 'proofs'
   | 'progress'
   | 'silence'
-  | 'accused'
-  /** What a node of the first release was told that it cannot know. */
-  | 'releases';
+  | 'accused';
 
 export interface ConsensusRun {
   readonly seed: number;
@@ -121,9 +118,6 @@ class Run {
   /** Operations that surely did not happen. A failed compare-and-set is one that found another value: these are not. */
   readonly #dropped = new Set<number>();
   readonly #snapshots: SnapshotSettings;
-  /** Whether nodes are of the first release until they come back from a crash. */
-  readonly #isUpgraded: boolean;
-  readonly #begun = new Set<number>();
   #answered = 0;
   #requests = 0;
   #synced = 0;
@@ -136,7 +130,6 @@ class Run {
     this.#crypto = crypto;
     this.#size = nodes ?? (seed % 3 === 0 ? 7 : 4);
     const hasVoters = seed % 2 === 0;
-    this.#isUpgraded = seed % 5 === 0;
     this.#world = createWorld({
       seed,
       nodes: this.#size,
@@ -236,10 +229,7 @@ class Run {
       startMalicious(ports, this.#configuration(index), this.#malice);
       this.#nodes[index] = null;
     } else {
-      const isFirst = this.#isUpgraded && !this.#begun.has(index);
-      this.#begun.add(index);
-      const released = isFirst ? firstRelease(ports, ({ type }) => this.#violations.set('releases', type)) : ports;
-      const own = this.#crypto === undefined ? released : { ...released, crypto: this.#crypto(released) };
+      const own = this.#crypto === undefined ? ports : { ...ports, crypto: this.#crypto(ports) };
       this.#nodes[index] = createNode(own, this.#configuration(index), this.#rules);
     }
   }

@@ -13,13 +13,12 @@ import {
 } from '@qflow/engine';
 import type { Ports, Random } from '@qflow/ports';
 import { createWorld, idealVoters, type Traced, type World } from '@qflow/simulation';
-import { firstRelease } from './first-release.ts';
 import { Harm } from './harm.ts';
 import { lyingSteps, unsteadySteps } from './lying-steps.ts';
 import { scriptedSandbox } from './scripted-sandbox.ts';
 
 /** What may go wrong in a run, each judged on its own. */
-export type FlowOracle = 'exactly-once' | 'effects' | 'completed' | 'agreement' | 'accused' | 'silence' | 'releases';
+export type FlowOracle = 'exactly-once' | 'effects' | 'completed' | 'agreement' | 'accused' | 'silence';
 
 export interface FlowRun {
   readonly seed: number;
@@ -94,9 +93,6 @@ class Run {
   readonly #size: number;
   readonly #world: World;
   readonly #lying: boolean;
-  /** Nodes begin as of the first release, and come back as of this one. */
-  readonly #isUpgraded: boolean;
-  readonly #begun = new Set<number>();
   readonly #nodes: (Node | null)[] = [];
   readonly #events: HistoryEvent[] = [];
   readonly #violations = new Map<FlowOracle, string>();
@@ -110,7 +106,6 @@ class Run {
     this.#seed = seed;
     this.#rules = rules;
     this.#size = seed % 3 === 0 ? 7 : 4;
-    this.#isUpgraded = seed % 4 === 0;
     this.#world = createWorld({
       seed,
       nodes: this.#size,
@@ -189,11 +184,7 @@ class Run {
     const random = ports.random.stream('steps');
     const isLiar = this.#lying && index === this.#size - 1;
     const steps = isLiar ? lyingSteps(ports.steps, random) : unsteadySteps(ports, random, this.#harmMs);
-    // A liar is accused also where it alone is of the first release.
-    const isFirst = this.#isUpgraded && !isLiar && !this.#begun.has(index);
-    this.#begun.add(index);
-    const own = isFirst ? firstRelease(ports, ({ type }) => this.#violations.set('releases', type)) : ports;
-    this.#nodes[index] = createNode({ ...own, steps }, this.#configuration(index), this.#rules);
+    this.#nodes[index] = createNode({ ...ports, steps }, this.#configuration(index), this.#rules);
   }
 
   #listen(): void {

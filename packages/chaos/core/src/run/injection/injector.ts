@@ -6,7 +6,7 @@ import type { HistoryRecorder } from '../../cluster/recorder.ts';
 import { serviceIn } from '../../cluster/services.ts';
 import { greatestDurationMs, type Schedule } from '../../experiment/schedule.ts';
 import { describeFault } from '../../faults/describe.ts';
-import type { Fault, Proof } from '../../faults/fault.ts';
+import type { Proof } from '../../faults/fault.ts';
 import type { Progress } from '../../result/reporter.ts';
 import type { FaultRecord } from '../../result/result.ts';
 import { holdsConnections, untilAcceptQueueIsEmpty } from './accept-queue.ts';

@@ -56,9 +56,7 @@ export interface ClusterClient {
 /** A connection that was never made: the node has heard nothing. */
 const neverHeard = new Set(['ECONNREFUSED', 'EHOSTUNREACH', 'ENETUNREACH', 'ENOTFOUND', 'EAI_AGAIN']);
 
-/** Nodes of the first release say only in which view they are. */
-const firstExpiryViews = 1_000;
-const health = z.looseObject({ view: z.number(), expiresAfterView: z.number().optional() });
+const health = z.looseObject({ expiresAfterView: z.number() });
 
 /** Asks the first of these nodes that can be reached and can do it now. */
 export function clusterClient(
@@ -132,8 +130,7 @@ export function clusterClient(
     for (let first = 1; now.status === 'removed' && first < nodes.length; first += 1) {
       now = await healthFrom(first);
     }
-    const expiresAfterView = now.expiresAfterView ?? now.view + firstExpiryViews;
-    return { client: `qflow-${randomUUID()}`, sequence: 0, expiresAfterView };
+    return { client: `qflow-${randomUUID()}`, sequence: 0, expiresAfterView: now.expiresAfterView };
   };
   const named = async (path: string) => {
     const { client, sequence, expiresAfterView } = await newName();

@@ -5,7 +5,6 @@ import { addPeopleCommand, type PeopleFlags, table } from './people-command.ts';
 
 const health = z.looseObject({
   status: z.string(),
-  /** Older releases give none. */
   reasons: z.array(z.string()).optional(),
   self: z.number(),
   condition: z.string(),

@@ -15,7 +15,7 @@ export type Program = {
   readonly leaves: readonly string[];
   /** Those of branches beside one that fails. It leaves no others. */
   readonly mayLeave: readonly string[];
-  /** No mark of one stage comes after one of a later stage. Absent in histories of earlier releases, as `takes` is. */
+  /** No mark of one stage comes after one of a later stage. A stored history may lack this, and `takes`. */
   readonly stages?: readonly (readonly string[])[];
   /** Before it starts, others ask for its name and version, and its owner makes a later version: neither may change what runs. */
   readonly isContested?: boolean;
