@@ -1,6 +1,5 @@
 import type { Json } from '@qflow/checkers';
 import { bounded, messageOf, TookTooLong } from '../../cluster/bounded.ts';
-import type { Cluster } from '../../cluster/cluster.ts';
 import type { RunHealing } from '../../cluster/healing.ts';
 import type { HistoryRecorder } from '../../cluster/recorder.ts';
 import { serviceIn } from '../../cluster/services.ts';
