@@ -7,7 +7,7 @@ const steps = ['a', 'b', 'c', 'd', 'e'];
 const ratePerSecond = 50;
 const warmUpMs = 6_000;
 const measuredMs = 8_000;
-const patienceMs = 10_000;
+const timeoutMs = 10_000;
 /** Each keeps the nodes busy all the time. More clients share larger blocks, until the nodes refuse their flows. */
 const clientCounts = [32, 64];
 
@@ -55,7 +55,7 @@ export async function flowRuns(): Promise<Figure[]> {
   const { cluster } = measured;
   const [first] = cluster.nodes;
   const client = cluster.client(first!);
-  const created = await client.apply({ f: 'create', key: 'five', value: definition }, patienceMs);
+  const created = await client.apply({ f: 'create', key: 'five', value: definition }, timeoutMs);
   if (created.type !== 'ok') throw new Error(`the flow was not created: ${JSON.stringify(created)}`);
 
   const alone: number[] = [];
@@ -106,10 +106,10 @@ export async function flowRuns(): Promise<Figure[]> {
 
 /** Milliseconds from when it was due to its end at the first node that saw it, or why there is no such time. */
 async function flowTime(client: Client, ends: Ends, dueNs: number): Promise<number | 'refused' | 'failed'> {
-  const started = await client.apply({ f: 'start', key: 'five', value: {} }, patienceMs);
+  const started = await client.apply({ f: 'start', key: 'five', value: {} }, timeoutMs);
   if (started.type === 'fail') return 'refused';
   if (started.type !== 'ok') return 'failed';
-  const endedNs = await Promise.race([ends.of(String(started.value)), sleep(patienceMs, null, { ref: false })]);
+  const endedNs = await Promise.race([ends.of(String(started.value)), sleep(timeoutMs, null, { ref: false })]);
   return endedNs === null ? 'failed' : (endedNs - dueNs) / 1e6;
 }
 

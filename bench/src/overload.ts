@@ -6,7 +6,7 @@ import { ownCluster } from './soak/own-cluster.ts';
 
 const clients = 64;
 const times = 2;
-const patienceMs = 5_000;
+const timeoutMs = 5_000;
 const lastsMs = 20_000;
 
 /** What becomes of a cluster that is asked for more than it carries. Each client that finds no free connection opens one. */
@@ -22,7 +22,7 @@ async function overloadWith(valueBytes: number): Promise<Figure[]> {
 
   const asked = await openLoop(system, times * carried);
   const tookMs = (status: number): number[] =>
-    asked.filter((one) => one.status === status && one.ms <= patienceMs).map(({ ms }) => ms);
+    asked.filter((one) => one.status === status && one.ms <= timeoutMs).map(({ ms }) => ms);
   const [done, refused] = [tookMs(200), tookMs(503)];
   const perSecond = (1_000 * done.length) / lastsMs;
   const what = `writes of ${valueBytes / 1_000} KB, ${times} times what ${clients} clients get`;
@@ -36,7 +36,7 @@ async function overloadWith(valueBytes: number): Promise<Figure[]> {
       note: `${perSecond.toFixed(0)} of ${carried.toFixed(0)} a second, p50 ${quantile(done, 0.5).toFixed(0)} ms`,
     },
     {
-      what: `the same: neither done nor refused within ${patienceMs / 1_000} s`,
+      what: `the same: neither done nor refused within ${timeoutMs / 1_000} s`,
       measured: (100 * (asked.length - done.length - refused.length)) / asked.length,
       unit: '%',
       reach: { bound: 5, side: 'at most' },
@@ -57,7 +57,7 @@ async function openLoop(system: Writable, perSecond: number) {
   for (let dueMs = beganMs; dueMs < beganMs + lastsMs; dueMs += 1_000 / perSecond) {
     const earlyMs = dueMs - performance.now();
     if (earlyMs > 1) await sleep(earlyMs);
-    const answer = statusOfWrite(system, asked.length, { agent, timeout: patienceMs });
+    const answer = statusOfWrite(system, asked.length, { agent, timeout: timeoutMs });
     asked.push(answer.then((status) => ({ status, ms: performance.now() - dueMs })));
   }
   return Promise.all(asked).finally(() => agent.destroy());

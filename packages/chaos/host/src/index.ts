@@ -81,8 +81,9 @@ export { type HaltedRun, untilStopped } from './undo/halted-runs.ts';
 export { type Halting, haltRuns, mayUse, type Reach, reachOf, resumeRuns } from './undo/halting.ts';
 export { readHarmFile, writeHarmFile } from './undo/harm-file.ts';
 export { closeEntries, openEntries } from './undo/journal-lines.ts';
+export { fileLever, machineHalt } from './undo/kill-switch.ts';
 export { nodeFoldersIn } from './undo/node-data.ts';
-export { announce, leverOfRun } from './undo/presence.ts';
+export { announce, killSwitchOfRun } from './undo/presence.ts';
 export {
   type Found,
   findLeftovers,
@@ -94,7 +95,6 @@ export {
   recover,
 } from './undo/recovery.ts';
 export { isIdentity, privateDirectoryOf, readRunRecords, removeRunRecord, writeRunRecord } from './undo/run-records.ts';
-export { fileLever, machineHalt } from './undo/safety-lever.ts';
 export { removeSharedMemory } from './undo/shared-memory.ts';
 export { stateDirectory, whyStateIsUnwritable } from './undo/state-directory.ts';
 export { openSyncedLines, readLines } from './undo/synced-lines.ts';

@@ -22,9 +22,9 @@ export interface EngineConfiguration {
 }
 
 export interface Timing {
-  /** Patience with a view's leader while all is well. It doubles with each view that fails, and shrinks back after. */
+  /** The timeout for a view's leader while all is well. It doubles with each view that fails, and shrinks back after. */
   readonly viewTimeoutMs: number;
-  /** The most that patience grows to. */
+  /** The most that the timeout grows to. */
   readonly greatestViewTimeoutMs: number;
   /**
    * How long a leader waits after a final block, at most, for the next of the clients that were just answered: a block costs
@@ -150,7 +150,7 @@ export interface BlockSettings {
   readonly checkEveryMs: number;
   /** Blocks wait so long for others, to become durable with them. */
   readonly writeMs: number;
-  /** So long a client waits for a block, or for its copies, at the most. */
+  /** Timeout of a client that waits for a block or for its copies. Configuration files hold this name. */
   readonly patienceMs: number;
 }
 

@@ -208,7 +208,7 @@ describe('a node', () => {
     });
   });
 
-  test('brings a contradiction that it heard before all, and the seat of the liar is in quarantine', () => {
+  test('brings a contradiction that it heard before all, and the seat of the Byzantine node is in quarantine', () => {
     const cluster = new Nodes();
     const quarantined: unknown[] = [];
     cluster.world.onTrace(({ node, event, value }) => {

@@ -4,7 +4,7 @@ import type { ConsensusRules } from './rules.ts';
 /** How often a disk that refuses is asked again. */
 export const askAgainMs = 200;
 
-export interface PatientWritesParts {
+export interface RetriedWritesParts {
   readonly clock: Clock;
   readonly whenDiskRefuses: ConsensusRules['whenDiskRefuses'];
   /** The disk refuses: from here on the owner takes nothing in. */
@@ -17,11 +17,11 @@ export interface PatientWritesParts {
  * Writes that have to be done before anything else is. A disk that refuses them may have room again later, and nothing was
  * promised yet: so they are tried again until it takes them. Meanwhile their owner takes nothing in.
  */
-export class PatientWrites {
-  readonly #parts: PatientWritesParts;
+export class RetriedWrites {
+  readonly #parts: RetriedWritesParts;
   #waiting: Timer | null = null;
 
-  constructor(parts: PatientWritesParts) {
+  constructor(parts: RetriedWritesParts) {
     this.#parts = parts;
   }
 

@@ -230,8 +230,8 @@ export interface ConsensusRules {
   /** Whether a node gives the view up once its leader had its time: whether or not the leader's link is up. */
   givesUp(leader: { readonly connected: boolean }): boolean;
 
-  /** Whether patience with leaders grows while views fail, so that a slow network is given the time that it takes. */
-  readonly patienceGrows: boolean;
+  /** Whether the timeout for leaders grows while views fail, so that a slow network is given the time that it takes. */
+  readonly timeoutGrows: boolean;
 
   /** Whether a silent leader, or a lost link to it, is reason enough to give the view up, before its leader had its time. */
   readonly suspectsLostLeaders: boolean;
@@ -318,7 +318,7 @@ export const soundRules: Rules = {
     storesBeforeSending: true,
     whenDiskRefuses: 'waits',
     givesUp: () => true,
-    patienceGrows: true,
+    timeoutGrows: true,
     suspectsLostLeaders: true,
     rejoinsWhenIdle: true,
     countsOnlyVoters: true,

@@ -1,5 +1,5 @@
 /** So long a request that says nothing else waits for its place. */
-const patienceMs = 30_000;
+const timeoutMs = 30_000;
 /** What is looked back on. */
 const windowMs = 1_000;
 /** Fewer pass in that time only where nobody asks for anything. */
@@ -25,6 +25,6 @@ export class ViewPace {
 
   /** So many views pass in half a minute. */
   halfMinute(): number {
-    return Math.min(mostViews, Math.max(leastViews, Math.ceil(patienceMs * this.#viewsPerMs)));
+    return Math.min(mostViews, Math.max(leastViews, Math.ceil(timeoutMs * this.#viewsPerMs)));
   }
 }

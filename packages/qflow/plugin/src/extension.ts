@@ -9,8 +9,8 @@ import { startControls } from './controls/start.ts';
 import { diagnose } from './diagnosis/diagnose.ts';
 import { watchBareEnd } from './hooks/bare-end.ts';
 import { tellBlocks, tellCopies } from './hooks/blocks-on-disk.ts';
-import { readmitLiars } from './hooks/readmit.ts';
-import { holdOut } from './hooks/siege.ts';
+import { holdOut } from './hooks/permanent-fault.ts';
+import { readmitByzantineNodes } from './hooks/readmit.ts';
 import { markCatalogue } from './marks/catalogue.ts';
 
 export const qflowCapabilities: readonly Harm[] = [
@@ -29,7 +29,7 @@ export const qflowExtension: Extension = {
   hooks: {
     afterLoad: watchBareEnd,
     beforeHealing: holdOut,
-    whileRecovering: readmitLiars,
+    whileRecovering: readmitByzantineNodes,
     afterIdle: tellBlocks,
     afterResponse: tellCopies,
   },

@@ -1,8 +1,8 @@
 import { corePlugin, type Plugin, Registry } from '@qflow/core';
 import { qflowFaults } from './faults/catalogue.ts';
+import { drawLasting } from './generators/permanent-fault.ts';
 import { procedures } from './generators/procedures.ts';
-import { drawLasting } from './generators/siege.ts';
-import { badLinks, garbling, ofAll, ofOne } from './generators/storm.ts';
+import { badLinks, garbling, ofAll, ofOne } from './generators/swarm.ts';
 import { blocks } from './workloads/blocks.ts';
 import { broadcast } from './workloads/broadcast.ts';
 import { documents } from './workloads/documents.ts';

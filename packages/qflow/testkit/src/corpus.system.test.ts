@@ -9,7 +9,7 @@ import { runOnce } from './detection/run.ts';
 const target = qflow();
 const worlds = worldsOfCorpus(await target.corpus?.(), 'the corpus of Qflow');
 
-test('each world in the corpus of Qflow is a storm whose faults and knobs still exist', () => {
+test('each world in the corpus of Qflow is a swarm run whose faults and knobs still exist', () => {
   expect(new Set(worlds.map(({ experiment }) => experiment))).toEqual(new Set([anythingAtOnce.name]));
   for (const { configuration } of worlds) {
     expect(configured(anythingAtOnce, configuration).timeline).toHaveLength(configuration.timeline.length);

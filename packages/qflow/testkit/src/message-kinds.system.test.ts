@@ -35,7 +35,7 @@ function overheard(heard: Set<number>): Target {
   };
 }
 
-test('Qflow names the first byte of every kind of message, so that storms can lose some kinds alone', async () => {
+test('Qflow names the first byte of every kind of message, so that swarm runs can lose some kinds alone', async () => {
   const heard = new Set<number>();
   for (const seed of [1, 2, 3]) {
     await runOnce({

@@ -27,7 +27,7 @@ test('the engine survives outages with crash loops, and each ends about when it 
   }
 });
 
-test('a node that dies by itself, and stays dead, fails a storm', async () => {
+test('a node that dies by itself, and stays dead, fails a swarm run', async () => {
   const sound = qflow();
   const target: Target = {
     ...sound,

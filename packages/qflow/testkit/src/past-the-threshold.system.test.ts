@@ -7,8 +7,8 @@ import { expect, test } from 'vitest';
 import { experimentNamed } from './detection/experiment-named.ts';
 import { runOnce } from './detection/run.ts';
 
-/** The experiment on equivocation, with so many liars at a time. */
-async function withLiars(count: 'tolerance' | 'too-many') {
+/** The experiment on equivocation, with so many Byzantine nodes at a time. */
+async function withByzantineNodes(count: 'tolerance' | 'too-many') {
   const { result } = await runOnce({
     experiment: experiment({
       ...experimentNamed('byzantine/equivocation'),
@@ -24,9 +24,9 @@ async function withLiars(count: 'tolerance' | 'too-many') {
 }
 
 test('f nodes that propose different blocks to different peers make nobody disagree', async () => {
-  expect(await withLiars('tolerance')).toMatchObject({ verdict: 'pass' });
+  expect(await withByzantineNodes('tolerance')).toMatchObject({ verdict: 'pass' });
 }, 300_000);
 
 test('f + 1 of them make the others disagree, and the checks see it', async () => {
-  expect(await withLiars('too-many')).toMatchObject({ verdict: 'fail' });
+  expect(await withByzantineNodes('too-many')).toMatchObject({ verdict: 'fail' });
 }, 300_000);

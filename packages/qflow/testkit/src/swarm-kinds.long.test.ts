@@ -9,7 +9,7 @@ import { seedCount } from '../../../../tests/support/seeds.ts';
 import { runOnce } from './detection/run.ts';
 import { drawnBy } from './simulated-experiments.ts';
 
-/** The first storm of a kind, which the engine has to survive. */
+/** The first swarm run of a kind, which the engine has to survive. */
 async function first(isOfKind: (experiment: Experiment) => boolean) {
   const seed = Array.from({ length: 200 }, (_, place) => place + 1).find((one) =>
     isOfKind(drawnBy(one, anythingAtOnce)),
@@ -22,19 +22,19 @@ async function first(isOfKind: (experiment: Experiment) => boolean) {
   return { result, events, said: events.filter(isNodeEvent), run };
 }
 
-test('storms give a living node other keys, and it loses its seat until it starts with them', async () => {
+test('swarm runs give a living node other keys, and it loses its seat until it starts with them', async () => {
   const { said } = await first(({ timeline }) => timeline.some(({ fault }) => fault.data.keepsDisk === true));
 
   expect(said.map(({ event }) => event)).toEqual(expect.arrayContaining(['seat-lost', 'epoch-begun']));
 });
 
-test('storms end with a bare quorum, whose nodes are looked at', async () => {
+test('swarm runs end with a bare quorum, whose nodes are looked at', async () => {
   const { result } = await first(({ configuration }) => configuration?.endsBare === true);
 
   expect(result.checks).toContainEqual(expect.objectContaining({ name: 'living-agree', verdict: 'pass' }));
 });
 
-test('storms are sieges, which the healthy nodes hold out while watchers read and count copies', async () => {
+test('swarm runs are permanent-fault runs, which the healthy nodes hold out while watchers read and count copies', async () => {
   const { result, events, said } = await first(({ configuration }) => configuration?.siege !== undefined);
 
   expect(result.checks).toContainEqual(expect.objectContaining({ name: 'holds-out', verdict: 'pass' }));
@@ -46,36 +46,39 @@ test('storms are sieges, which the healthy nodes hold out while watchers read an
 
 const seeds = Array.from({ length: seedCount(4, 30) }, (_, place) => place + 1);
 
-test.each(seeds)('a siege passes where nodes refuse some of many reads, and serve each alone: %i', async (seed) => {
-  const fault = { kind: 'latency', nodes: 'all', delayMs: 350, jitterMs: 50 };
-  const limits = { linkQueueBytes: null, horizon: 0, knobs: { viewTimeoutMs: 0.1, restMs: 0.8, blockIntervalMs: 1 } };
-  const siege = configured(anythingAtOnce, {
-    ...plainConfiguration(anythingAtOnce),
-    conditions: { link: null, limits, machines: [], disks: [], clocks: [] },
-    harmMs: 4_000,
-    timeline: [{ label: null, starts: { atMs: 0 }, fault, lastsMs: null, repeats: null }],
-    siege: { asksForMs: 4_000 },
-    endsQuietly: true,
-    isOutage: true,
-    isTimed: false,
-  });
-  const events: HistoryEvent[] = [];
-  const historyEvent = (event: HistoryEvent): void => void events.push(event);
+test.each(seeds)(
+  'a permanent-fault run passes where nodes refuse some of many reads, and serve each alone: %i',
+  async (seed) => {
+    const fault = { kind: 'latency', nodes: 'all', delayMs: 350, jitterMs: 50 };
+    const limits = { linkQueueBytes: null, horizon: 0, knobs: { viewTimeoutMs: 0.1, restMs: 0.8, blockIntervalMs: 1 } };
+    const permanentFault = configured(anythingAtOnce, {
+      ...plainConfiguration(anythingAtOnce),
+      conditions: { link: null, limits, machines: [], disks: [], clocks: [] },
+      harmMs: 4_000,
+      timeline: [{ label: null, starts: { atMs: 0 }, fault, lastsMs: null, repeats: null }],
+      siege: { asksForMs: 4_000 },
+      endsQuietly: true,
+      isOutage: true,
+      isTimed: false,
+    });
+    const events: HistoryEvent[] = [];
+    const historyEvent = (event: HistoryEvent): void => void events.push(event);
 
-  const { result } = await runOnce({
-    experiment: siege,
-    environment: simulation(),
-    target: qflow(),
-    seed,
-    historyEvent,
-  });
+    const { result } = await runOnce({
+      experiment: permanentFault,
+      environment: simulation(),
+      target: qflow(),
+      seed,
+      historyEvent,
+    });
 
-  const reads = events.slice(events.findIndex((event) => isNodeEvent(event) && event.event === 'besieged'));
-  expect(reads.filter(isOperation).some(({ error }) => String(error).endsWith('overloaded'))).toBe(true);
-  expect(result.checks).toContainEqual(expect.objectContaining({ name: 'holds-out', verdict: 'pass' }));
-});
+    const reads = events.slice(events.findIndex((event) => isNodeEvent(event) && event.event === 'besieged'));
+    expect(reads.filter(isOperation).some(({ error }) => String(error).endsWith('overloaded'))).toBe(true);
+    expect(result.checks).toContainEqual(expect.objectContaining({ name: 'holds-out', verdict: 'pass' }));
+  },
+);
 
-test('disks of storms fail now and then, until the time that was drawn', async () => {
+test('disks of swarm runs fail now and then, until the time that was drawn', async () => {
   const { said, run } = await first(({ cluster }) => (cluster.conditions?.limits.diskErrors?.share ?? 0) > 0.01);
   const { untilMs } = run.experiment.cluster.conditions!.limits.diskErrors!;
 

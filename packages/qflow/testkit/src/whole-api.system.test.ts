@@ -10,8 +10,8 @@ import { drawnBy } from './simulated-experiments.ts';
 
 const calm = { ...anythingAtOnce, timeline: [], harmMs: 10_000 };
 
-// A storm passes where these have nothing to judge, so that nobody would notice if they never had.
-test('clients of a storm give these checks something to judge', async () => {
+// A swarm run passes where these have nothing to judge, so that nobody would notice if they never had.
+test('clients of a swarm run give these checks something to judge', async () => {
   const asked = experiment({ ...calm, workload: everything({ turnOf: 1_000 }) });
 
   const { result } = await runOnce({ experiment: asked, environment: simulation(), target: qflow(), seed: 1 });
@@ -46,16 +46,16 @@ test.each([
   expect(events).toContainEqual(expect.objectContaining({ type: 'ok', f }));
 });
 
-test('storms damage blocks, and the engine survives it', async () => {
-  const storms = Array.from({ length: 60 }, (_, seed) => ({ seed, experiment: drawnBy(seed, anythingAtOnce) }));
-  const storm = storms.find(({ experiment }) =>
+test('swarm runs damage blocks, and the engine survives it', async () => {
+  const swarms = Array.from({ length: 60 }, (_, seed) => ({ seed, experiment: drawnBy(seed, anythingAtOnce) }));
+  const swarm = swarms.find(({ experiment }) =>
     experiment.timeline.some(({ fault }) => fault.name === 'damage-blocks'),
   )!;
 
   const events: HistoryEvent[] = [];
   const historyEvent = (event: HistoryEvent): void => void events.push(event);
 
-  const { result } = await runOnce({ ...storm, environment: simulation(), target: qflow(), historyEvent });
+  const { result } = await runOnce({ ...swarm, environment: simulation(), target: qflow(), historyEvent });
 
   expect(result.verdict, result.reason).toBe('pass');
   expect(events).toContainEqual(expect.objectContaining({ f: 'disks.damage-blocks' }));

@@ -318,7 +318,7 @@ export class SimulatedNetwork {
     );
   }
 
-  /** Both ends give their connection up when the silence has lasted for the transport's patience without a break. */
+  /** Both ends give their connection up when the silence has lasted for the transport's timeout without a break. */
   #watchSilence(from: NodeIndex, to: NodeIndex, silentSinceMs: () => number | null): void {
     if (this.#timing.silenceDetectedMs === Number.POSITIVE_INFINITY) {
       return;

@@ -1,7 +1,7 @@
 import { type Budget, spendingOf } from './budget.ts';
 
 /** How much longer a check may go on. */
-export interface Patience {
+export interface TimeLimit {
   /** Whether it must stop here. Once it must, it always must. */
   isOver(): boolean;
   /** Why it had to stop; undefined as long as it need not. */
@@ -9,7 +9,7 @@ export interface Patience {
 }
 
 /** Without a budget, a check goes on until it has done what it means to do. */
-export function patienceOf(budget: Budget | undefined): Patience {
+export function timeLimitOf(budget: Budget | undefined): TimeLimit {
   if (budget === undefined) return { isOver: () => false, reason: () => undefined };
   const spending = spendingOf(budget);
   let steps = 0;

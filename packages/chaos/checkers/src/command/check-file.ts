@@ -22,7 +22,7 @@ export interface FileVerdict {
 }
 
 /** How long a check is silent before it says that it is still at work. */
-const PATIENCE_MS = 5_000;
+const TIMEOUT_MS = 5_000;
 
 /** How those who wait for a verdict are kept informed. */
 export interface Waiting {
@@ -75,7 +75,7 @@ function withProgress(file: string, { nowMs, say }: Waiting): () => number {
   const beganMs = saidMs;
   return () => {
     const ms = nowMs();
-    if (ms - saidMs > PATIENCE_MS) {
+    if (ms - saidMs > TIMEOUT_MS) {
       saidMs = ms;
       say(`${file}: still at work after ${Math.round((ms - beganMs) / 1000)} s\n`);
     }

@@ -235,9 +235,9 @@ test('a long check says so from time to time, and stops when its time is over', 
   const script = registerScript(5, { cas: true });
   const history = linearizableHistory(script, { operations: 3000, clients: 20 }, randomOf(1));
   await writeFile(path, history.events.map(encodeEvent).join(''));
-  const patient = await called(['cas-register', path], 1000);
-  expect(patient.code).toBe(0);
-  expect(patient.err.split('\n')[0]).toBe(`${path}: still at work after 6 s`);
+  const slow = await called(['cas-register', path], 1000);
+  expect(slow.code).toBe(0);
+  expect(slow.err.split('\n')[0]).toBe(`${path}: still at work after 6 s`);
   const hasty = await called(['cas-register', path, '--timeout', '9s'], 1000);
   expect(hasty.code).toBe(3);
   expect(hasty.out).toMatch(/: inconclusive: the check took longer than 9000 ms \(decided: the first \d+ events\)\n$/);

@@ -123,7 +123,7 @@ test.each<[string, Checker, readonly string[], readonly string[], string]>([
     'n1 and n2 end with different states of "d"',
   ],
   [
-    'convergence: the last word of a liar',
+    'convergence: the last word of a Byzantine node',
     convergence(),
     [replica('n1', 1, 'x'), replica('n2', 2, 'y'), replica('n3', 2, 'y'), `~${replica('n1', 2, 'y')}`],
     [replica('n1', 1, 'x'), replica('n2', 2, 'y'), `~${replica('n3', 2, 'y')}`],

@@ -1,5 +1,5 @@
 import type { Budget } from '../budget/budget.ts';
-import { type Patience, patienceOf } from '../budget/patience.ts';
+import { type TimeLimit, timeLimitOf } from '../budget/time-limit.ts';
 import type { Checker } from '../checker.ts';
 import type { Json } from '../history/history.ts';
 import { givenBy, linesOf, type Operation } from '../history/operations.ts';
@@ -25,8 +25,8 @@ export function setFull({ linearizable = true, budget }: SetFullOptions = {}): C
     meaning: 'No element of a set is lost, invented or read twice.',
     category: 'safety',
     check(history) {
-      const patience = patienceOf(budget);
-      return judgedApart(history, (all) => judge(all, linearizable, patience));
+      const timeLimit = timeLimitOf(budget);
+      return judgedApart(history, (all) => judge(all, linearizable, timeLimit));
     },
   };
 }
@@ -38,7 +38,7 @@ interface Element {
   readonly seenBy: Operation[];
 }
 
-function judge(all: readonly Operation[], linearizable: boolean, patience: Patience): Finding {
+function judge(all: readonly Operation[], linearizable: boolean, timeLimit: TimeLimit): Finding {
   const reads = all.filter(({ f, outcome }) => f === 'read' && outcome === 'ok');
   if (reads.length === 0) return { silent: 'no read of the set completed' };
   const elements = new Map<string, Element>();
@@ -52,7 +52,7 @@ function judge(all: readonly Operation[], linearizable: boolean, patience: Patie
 
   const contents = new Map<Operation, ReadonlySet<string>>();
   for (const read of reads) {
-    if (patience.isOver()) return gaveUp(patience.reason()!);
+    if (timeLimit.isOver()) return gaveUp(timeLimit.reason()!);
     const names = elementsOf(read.result!);
     const distinct = new Set(names);
     contents.set(read, distinct);
@@ -73,7 +73,7 @@ function judge(all: readonly Operation[], linearizable: boolean, patience: Patie
 
   const counts = { lost: 0, stale: 0, neverRead: 0, stable: 0 };
   for (const [name, { adds, seenBy }] of elements) {
-    if (patience.isOver()) return gaveUp(patience.reason()!);
+    if (timeLimit.isOver()) return gaveUp(timeLimit.reason()!);
     // It was surely there from the first of: an acknowledgement, the end of a read that saw it.
     let thereAt = Number.POSITIVE_INFINITY;
     for (const { outcome, completedAt } of adds) if (outcome === 'ok') thereAt = Math.min(thereAt, completedAt);

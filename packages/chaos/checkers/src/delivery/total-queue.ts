@@ -1,5 +1,5 @@
 import type { Budget } from '../budget/budget.ts';
-import { type Patience, patienceOf } from '../budget/patience.ts';
+import { type TimeLimit, timeLimitOf } from '../budget/time-limit.ts';
 import type { Checker } from '../checker.ts';
 import type { Json } from '../history/history.ts';
 import { givenBy, linesOf, type Operation } from '../history/operations.ts';
@@ -33,8 +33,8 @@ export function totalQueue(options: TotalQueueOptions = {}): Checker {
       return promised.mayDuplicate || promised.ordered ? totalQueue({ ...promised, ...options }) : this;
     },
     check(history) {
-      const patience = patienceOf(budget);
-      return judgedApart(history, (all) => judge(all, options, patience));
+      const timeLimit = timeLimitOf(budget);
+      return judgedApart(history, (all) => judge(all, options, timeLimit));
     },
   };
 }
@@ -48,7 +48,7 @@ interface Items {
 function judge(
   all: readonly Operation[],
   { mayDuplicate, ordered, retries }: TotalQueueOptions,
-  patience: Patience,
+  timeLimit: TimeLimit,
 ): Finding {
   const items = new Map<string, Items>();
   let enqueued = 0;
@@ -70,7 +70,7 @@ function judge(
   /** The last that surely left nothing behind. */
   let emptied: Operation | undefined;
   for (const operation of all) {
-    if (patience.isOver()) return gaveUp(patience.reason()!);
+    if (timeLimit.isOver()) return gaveUp(timeLimit.reason()!);
     const { f, outcome, result } = operation;
     if (f !== 'dequeue' && f !== 'drain') continue;
     if (outcome === 'info') mayHaveTaken += f === 'drain' ? Number.POSITIVE_INFINITY : 1;

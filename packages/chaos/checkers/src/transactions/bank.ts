@@ -1,5 +1,5 @@
 import type { Budget } from '../budget/budget.ts';
-import { patienceOf } from '../budget/patience.ts';
+import { timeLimitOf } from '../budget/time-limit.ts';
 import type { Checker } from '../checker.ts';
 import type { Json } from '../history/history.ts';
 import { amountOf, sumOf } from '../history/numbers.ts';
@@ -31,7 +31,7 @@ export function bank({ total, mayBeNegative = false, budget }: BankOptions = {})
     isFinalOnceFailed: true,
 
     check(history) {
-      const patience = patienceOf(budget);
+      const timeLimit = timeLimitOf(budget);
       const reads = operations(history)
         .filter(({ f, outcome }) => f === 'read' && outcome === 'ok')
         .map((operation) => ({ operation, balances: balancesOf(operation.result!) }));
@@ -40,7 +40,7 @@ export function bank({ total, mayBeNegative = false, budget }: BankOptions = {})
       const expected = total ?? mostFrequent(reads.map(({ balances }) => totalOf(balances)));
       const accounts = reads.reduce((most, { balances }) => Math.max(most, balances.size), 0);
       for (const { operation, balances } of reads) {
-        if (patience.isOver()) return gaveUp(patience.reason()!);
+        if (timeLimit.isOver()) return gaveUp(timeLimit.reason()!);
         const wrong = problemOf(balances, expected, accounts, mayBeNegative);
         if (wrong !== undefined) return fail(`${wrong} (process ${clientOf(operation)})`, linesOf(operation));
       }

@@ -1,4 +1,4 @@
-import type { Patience } from '../budget/patience.ts';
+import type { TimeLimit } from '../budget/time-limit.ts';
 import { componentsOf, type EdgeList, type Graph, graphOf, PROCESS, WR, WW } from './graph.ts';
 import { addProcessOrder } from './orders.ts';
 import type { KeyVersions, RegisterVersions } from './register-versions.ts';
@@ -16,7 +16,7 @@ const CLOCK_ENTRIES = 60e6;
 export function causalViolation(
   kept: readonly Transaction[],
   versions: RegisterVersions,
-  patience: Patience,
+  timeLimit: TimeLimit,
   base: EdgeList,
 ): Shown | 'too many' | undefined {
   const { readsOf, writesOf } = versions;
@@ -29,7 +29,7 @@ export function causalViolation(
     return `${story.name(missed)} came causally before it${by}`;
   };
   if (componentsOf(graph, WR | WW | PROCESS).count > 0) {
-    return cycleIn(forced, kept, versions, kept.length, patience, because);
+    return cycleIn(forced, kept, versions, kept.length, timeLimit, because);
   }
 
   const processes = [...new Set(kept.map(({ operation }) => operation.process))];
@@ -63,7 +63,7 @@ export function causalViolation(
       }
     }
   }
-  return cycleIn(forced, kept, versions, kept.length, patience, because);
+  return cycleIn(forced, kept, versions, kept.length, timeLimit, because);
 }
 
 /** The transactions on a shortest way from one to another by reads and by the order within processes. */

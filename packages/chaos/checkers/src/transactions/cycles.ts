@@ -1,4 +1,4 @@
-import type { Patience } from '../budget/patience.ts';
+import type { TimeLimit } from '../budget/time-limit.ts';
 import {
   type Components,
   componentsOf,
@@ -31,7 +31,7 @@ const VISITS = 50e6;
 export function anomalousCycles(
   graph: Graph,
   respected: { readonly process: boolean; readonly realtime: boolean },
-  patience: Patience,
+  timeLimit: TimeLimit,
 ): readonly Cycle[] {
   const all = WW | WR | RW | (respected.process ? PROCESS : 0) | (respected.realtime ? REALTIME : 0);
   const whole = componentsOf(graph, all);
@@ -50,7 +50,7 @@ export function anomalousCycles(
       if (found.has(name)) continue;
       // What is forbidden to fewer is worse, and says it all.
       if (WORSE[name].some((worse) => found.has(worse))) continue;
-      const edges = search(inner, patience, kinds);
+      const edges = search(inner, timeLimit, kinds);
       if (edges === undefined) continue;
       found.set(name, { name: `${name}${suffix}` as AnomalyName, edges: edges.map((edge) => original[edge]!) });
     }
@@ -68,13 +68,13 @@ const WORSE: Readonly<Record<CycleName, readonly CycleName[]>> = {
 
 const SEARCHES: readonly (readonly [
   CycleName,
-  (graph: Graph, patience: Patience, more: number) => readonly number[] | undefined,
+  (graph: Graph, timeLimit: TimeLimit, more: number) => readonly number[] | undefined,
 ])[] = [
-  ['G0', (graph, patience, more) => shortestThrough(graph, patience, WW, WW | more)],
-  ['G1c', (graph, patience, more) => shortestThrough(graph, patience, WR, WW | WR | more)],
-  ['G-single', (graph, patience, more) => shortestThrough(graph, patience, RW, WW | WR | more, WW | WR | RW | more)],
+  ['G0', (graph, timeLimit, more) => shortestThrough(graph, timeLimit, WW, WW | more)],
+  ['G1c', (graph, timeLimit, more) => shortestThrough(graph, timeLimit, WR, WW | WR | more)],
+  ['G-single', (graph, timeLimit, more) => shortestThrough(graph, timeLimit, RW, WW | WR | more, WW | WR | RW | more)],
   ['G-nonadjacent', nonadjacent],
-  ['G2', (graph, patience, more) => shortestThrough(graph, patience, RW, WW | WR | RW | more)],
+  ['G2', (graph, timeLimit, more) => shortestThrough(graph, timeLimit, RW, WW | WR | RW | more)],
 ];
 
 /**
@@ -83,7 +83,7 @@ const SEARCHES: readonly (readonly [
  */
 export function shortestThrough(
   graph: Graph,
-  patience: Patience,
+  timeLimit: TimeLimit,
   kind: number,
   back: number,
   together = back,
@@ -98,7 +98,7 @@ export function shortestThrough(
     if ((list.kind[edge]! & kind) === 0) continue;
     const component = components.of[list.from[edge]!]!;
     if (component === -1 || component !== components.of[list.to[edge]!]) continue;
-    if (patience.isOver()) break;
+    if (timeLimit.isOver()) break;
     tried += 1;
     const way = search.way(list.to[edge]!, list.from[edge]!, back, (best?.length ?? Number.POSITIVE_INFINITY) - 1);
     if (way !== undefined) best = [edge, ...way];
@@ -147,7 +147,7 @@ function searcherOf({ nodes, list, start, edges }: Graph) {
 }
 
 /** A cycle with two or more anti-dependencies, no two of them side by side: what snapshot isolation rules out. */
-function nonadjacent(graph: Graph, patience: Patience, more: number): readonly number[] | undefined {
+function nonadjacent(graph: Graph, timeLimit: TimeLimit, more: number): readonly number[] | undefined {
   // Each node twice: as come to by an anti-dependency, and as come to by anything else.
   const doubled = new EdgeList();
   const source: number[] = [];
@@ -165,7 +165,7 @@ function nonadjacent(graph: Graph, patience: Patience, more: number): readonly n
       source.push(edge, edge);
     }
   }
-  const cycle = shortestThrough(graphOf(doubled, graph.nodes * 2), patience, RW, RW | WW);
+  const cycle = shortestThrough(graphOf(doubled, graph.nodes * 2), timeLimit, RW, RW | WW);
   return cycle?.map((edge) => source[edge]!);
 }
 

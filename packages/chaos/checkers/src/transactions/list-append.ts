@@ -1,5 +1,5 @@
 import type { Budget } from '../budget/budget.ts';
-import { type Patience, patienceOf } from '../budget/patience.ts';
+import { type TimeLimit, timeLimitOf } from '../budget/time-limit.ts';
 import type { Checker } from '../checker.ts';
 import type { Json } from '../history/history.ts';
 import { keyOf, type ValueKey } from '../history/value-key.ts';
@@ -52,52 +52,52 @@ export function listAppend(options: TransactionOptions = {}): Checker {
     },
 
     check(history) {
-      const patience = patienceOf(budget);
+      const timeLimit = timeLimitOf(budget);
       const transactions = transactionsOf(history);
       const stray = strayOf(transactions, 'w', 'rw-register');
       if (stray !== undefined) return inconclusive(stray);
-      return judge(transactions, level, patience);
+      return judge(transactions, level, timeLimit);
     },
   };
 }
 
-function judge(transactions: Transactions, level: Level, patience: Patience): Verdict {
+function judge(transactions: Transactions, level: Level, timeLimit: TimeLimit): Verdict {
   const { kept, aborted } = transactions;
   const committed = kept.filter(({ operation }) => operation.outcome === 'ok').length;
   const found: Anomaly[] = [...internalAnomalies(kept)];
   const { keys, twins } = keysOf(kept, aborted);
-  if (twins.length > 0) return judgedWithout(twins, transactions, (others) => judge(others, level, patience));
-  const giveUp = () => judged('list-append', level, committed, found, patience.reason());
-  if (patience.isOver()) return giveUp();
+  if (twins.length > 0) return judgedWithout(twins, transactions, (others) => judge(others, level, timeLimit));
+  const giveUp = () => judged('list-append', level, committed, found, timeLimit.reason());
+  if (timeLimit.isOver()) return giveUp();
   findLongest(keys, kept, found);
 
   const edges = new EdgeList();
   const names = addVersions(keys, kept, edges, found);
-  if (patience.isOver()) return giveUp();
+  if (timeLimit.isOver()) return giveUp();
   addReads(keys, kept, aborted, edges, found);
-  if (patience.isOver()) return giveUp();
+  if (timeLimit.isOver()) return giveUp();
   const orders = respects(level);
   addProcessOrder(edges, kept);
   const nodes = orders.realtime ? addRealtimeOrder(edges, kept) : kept.length;
 
-  const cycles = anomalousCycles(graphOf(edges, nodes), orders, patience);
+  const cycles = anomalousCycles(graphOf(edges, nodes), orders, timeLimit);
   found.push(...cycles.map((cycle) => anomalyOf(cycle, edges, kept, names)));
   found.push(...lostUpdates(keys, kept));
   const unseen = SNAPSHOTS.get(level);
   let isOpen = false;
   if (unseen !== undefined && !found.some(({ name }) => forbids(level, name))) {
-    const { contradicted, ...rest } = orderUnseen(keys, kept, edges, nodes, orders, patience);
+    const { contradicted, ...rest } = orderUnseen(keys, kept, edges, nodes, orders, timeLimit);
     isOpen = rest.isOpen;
     const why = `${unseen}: two transactions appended to the same list, and neither can have committed first`;
     if (contradicted !== undefined) found.push({ name: unseen, why, operations: contradicted });
   }
   // What breaks a weak level breaks a stronger one too, so that there is nothing to look for where nothing was found.
   const open = tooManyUnseen(keys, level) ?? (isOpen ? 'the order of appends that nobody saw is open' : undefined);
-  if (found.length === 0 || patience.isOver())
-    return judged('list-append', level, committed, found, patience.reason() ?? open);
-  const weak = weakAnomalies(kept, listVersions(keys, kept), patience, edges);
+  if (found.length === 0 || timeLimit.isOver())
+    return judged('list-append', level, committed, found, timeLimit.reason() ?? open);
+  const weak = weakAnomalies(kept, listVersions(keys, kept), timeLimit, edges);
   found.push(...weak.found);
-  const why = patience.reason() ?? (level === 'causal' ? weak.unjudged : undefined) ?? open;
+  const why = timeLimit.reason() ?? (level === 'causal' ? weak.unjudged : undefined) ?? open;
   return judged('list-append', level, committed, found, why);
 }
 

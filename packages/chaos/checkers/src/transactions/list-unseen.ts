@@ -1,4 +1,4 @@
-import type { Patience } from '../budget/patience.ts';
+import type { TimeLimit } from '../budget/time-limit.ts';
 import type { Operation } from '../history/operations.ts';
 import { keyOf } from '../history/value-key.ts';
 import type { Anomaly } from './anomaly.ts';
@@ -28,7 +28,7 @@ export function orderUnseen(
   edges: EdgeList,
   nodes: number,
   orders: Orders,
-  patience: Patience,
+  timeLimit: TimeLimit,
 ): UnseenOrder {
   const ways = twoCopies(edges, nodes, orders);
   const reachability = new Reachability(ways, nodes, 2, kept, orders.realtime);
@@ -45,7 +45,7 @@ export function orderUnseen(
     before = open.length;
     const left: Pair[] = [];
     for (const pair of open) {
-      if (patience.isOver()) return { contradicted: undefined, isOpen: true };
+      if (timeLimit.isOver()) return { contradicted: undefined, isOpen: true };
       const turned: Pair = [pair[1], pair[0]];
       const isFirst = mayPrecede(pair);
       const isSecond = mayPrecede(turned);
@@ -58,7 +58,7 @@ export function orderUnseen(
 
   // What nothing forces is guessed: in the order in which the transactions ended.
   for (const pair of open) {
-    if (patience.isOver()) return { contradicted: undefined, isOpen: true };
+    if (timeLimit.isOver()) return { contradicted: undefined, isOpen: true };
     const turned: Pair = [pair[1], pair[0]];
     if (mayPrecede(pair)) precede(pair);
     else if (mayPrecede(turned)) precede(turned);

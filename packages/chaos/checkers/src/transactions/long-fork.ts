@@ -1,5 +1,5 @@
 import type { Budget } from '../budget/budget.ts';
-import { patienceOf } from '../budget/patience.ts';
+import { timeLimitOf } from '../budget/time-limit.ts';
 import type { Checker } from '../checker.ts';
 import { linesOf } from '../history/operations.ts';
 import { keyOf, type ValueKey } from '../history/value-key.ts';
@@ -25,7 +25,7 @@ export function longFork({ budget }: LongForkOptions = {}): Checker {
     category: 'safety',
 
     check(history) {
-      const patience = patienceOf(budget);
+      const timeLimit = timeLimitOf(budget);
       const { kept } = transactionsOf(history);
       const readers = kept
         .filter(({ operation, steps }) => operation.outcome === 'ok' && steps.filter(([f]) => f === 'r').length > 1)
@@ -35,13 +35,13 @@ export function longFork({ budget }: LongForkOptions = {}): Checker {
       // Readers of the same keys form a chain, or two neighbours in it by size disagree.
       const groups = new Map<string, typeof readers>();
       for (const reader of readers) {
-        if (patience.isOver()) return gaveUp(patience.reason()!);
+        if (timeLimit.isOver()) return gaveUp(timeLimit.reason()!);
         const group = groups.get(reader.keys);
         if (group === undefined) groups.set(reader.keys, [reader]);
         else group.push(reader);
       }
       for (const group of groups.values()) {
-        if (patience.isOver()) return gaveUp(patience.reason()!);
+        if (timeLimit.isOver()) return gaveUp(timeLimit.reason()!);
         group.sort((one, other) => one.seen.size - other.seen.size);
         for (let at = 1; at < group.length; at += 1) {
           const fewer = group[at - 1]!;

@@ -1,4 +1,4 @@
-import { type Patience, patienceOf } from '../budget/patience.ts';
+import { type TimeLimit, timeLimitOf } from '../budget/time-limit.ts';
 import type { Checker } from '../checker.ts';
 import type { Json } from '../history/history.ts';
 import { keyOf, type ValueKey } from '../history/value-key.ts';
@@ -44,17 +44,17 @@ export function rwRegister(options: RwRegisterOptions = {}): Checker {
     },
 
     check(history) {
-      const patience = patienceOf(budget);
+      const timeLimit = timeLimitOf(budget);
       const transactions = transactionsOf(history);
       const stray = strayOf(transactions, 'append', 'list-append');
       if (stray !== undefined) return inconclusive(stray);
-      const verdict = judge(transactions, level, patience, () => initial);
+      const verdict = judge(transactions, level, timeLimit, () => initial);
       if (verdict.verdict !== 'fail' || isInitialKnown) return verdict;
 
       const initials = unwrittenValues(transactions);
       const [first] = initials.values();
       if (first === undefined) return verdict;
-      const other = judge(transactions, level, patience, (key) => initials.get(keyOf(key))?.value ?? initial);
+      const other = judge(transactions, level, timeLimit, (key) => initials.get(keyOf(key))?.value ?? initial);
       if (other.verdict === 'fail') return verdict;
       const [key, value] = [JSON.stringify(first.key), JSON.stringify(first.value)];
       return inconclusive(
@@ -64,40 +64,45 @@ export function rwRegister(options: RwRegisterOptions = {}): Checker {
   };
 }
 
-function judge(transactions: Transactions, level: Level, patience: Patience, initialOf: (key: Json) => Json): Verdict {
+function judge(
+  transactions: Transactions,
+  level: Level,
+  timeLimit: TimeLimit,
+  initialOf: (key: Json) => Json,
+): Verdict {
   const { kept: told } = transactions;
   const committed = told.filter(({ operation }) => operation.outcome === 'ok').length;
   const found: Anomaly[] = [];
   const writes = writesOf(transactions, initialOf);
   if (writes.twins.length > 0) {
-    return judgedWithout(writes.twins, transactions, (others) => judge(others, level, patience, initialOf));
+    return judgedWithout(writes.twins, transactions, (others) => judge(others, level, timeLimit, initialOf));
   }
   const versions = versionsOf(transactions, writes, initialOf, found);
   const kept = withEnds(told, versions);
 
   // Weak levels are decided by what was read, without any search for the order of versions.
   if (WEAK.includes(level)) {
-    found.push(...circularReads(kept, versions, STAGES[0]!, patience));
+    found.push(...circularReads(kept, versions, STAGES[0]!, timeLimit));
     const isOfReads = level === 'read-uncommitted' || level === 'read-committed';
-    const weak = isOfReads ? undefined : weakAnomalies(kept, versions, patience);
+    const weak = isOfReads ? undefined : weakAnomalies(kept, versions, timeLimit);
     found.push(...(weak?.found ?? []));
-    const why = patience.reason() ?? (level === 'causal' ? weak?.unjudged : undefined);
+    const why = timeLimit.reason() ?? (level === 'causal' ? weak?.unjudged : undefined);
     return judged('rw-register', level, committed, found, why);
   }
 
   // A serial order in real time keeps the promise of every level at once, snapshots in real time that of all snapshots:
   // time leaves far less open than the reads alone.
-  const isKept = (semantics: Semantics) => found.length === 0 && isStrict(kept, versions, semantics, patience);
+  const isKept = (semantics: Semantics) => found.length === 0 && isStrict(kept, versions, semantics, timeLimit);
   if (isKept('serial') || (SNAPSHOTS.includes(level) && isKept('snapshot'))) {
     return judged('rw-register', level, committed, found);
   }
 
-  found.push(...weakAnomalies(kept, versions, patience).found);
+  found.push(...weakAnomalies(kept, versions, timeLimit).found);
   const isDecided = found.some(({ name }) => forbids(level, name));
-  const { cycles, undecided } = cyclesOf(kept, versions, level, patience, isDecided);
+  const { cycles, undecided } = cyclesOf(kept, versions, level, timeLimit, isDecided);
   found.push(...cycles);
   const open = undecided === 0 ? undefined : `the reads leave the order of ${undecided} pairs of versions open`;
-  return judged('rw-register', level, committed, found, patience.reason() ?? open);
+  return judged('rw-register', level, committed, found, timeLimit.reason() ?? open);
 }
 
 /** Keys of which one value was read that nobody wrote, and no other such: each may have held it from the start. */
@@ -136,9 +141,9 @@ function isStrict(
   kept: readonly Transaction[],
   versions: RegisterVersions,
   semantics: Semantics,
-  patience: Patience,
+  timeLimit: TimeLimit,
 ): boolean {
-  const { isAcyclic, undecided } = saturate(kept, versions, { process: true, realtime: true }, semantics, patience);
+  const { isAcyclic, undecided } = saturate(kept, versions, { process: true, realtime: true }, semantics, timeLimit);
   return isAcyclic && undecided === 0;
 }
 
@@ -166,7 +171,7 @@ function cyclesOf(
   kept: readonly Transaction[],
   versions: RegisterVersions,
   level: Level,
-  patience: Patience,
+  timeLimit: TimeLimit,
   /** The verdict stands: all that is left is to say how bad it is. */
   isDecided: boolean,
 ): Told {
@@ -179,15 +184,15 @@ function cyclesOf(
     cycles.some(({ name }) => names.some((other) => name.startsWith(other)));
   let undecided = 0;
   for (const stage of wanted) {
-    if (!has('G1c')) cycles.push(...circularReads(kept, versions, stage, patience));
+    if (!has('G1c')) cycles.push(...circularReads(kept, versions, stage, timeLimit));
     if (has('G-single', 'G-nonadjacent')) continue;
     const isLast = !isDecided && stage === wanted[wanted.length - 1];
-    const snapshot = contradiction(kept, versions, stage, 'snapshot', patience, isLast && SNAPSHOTS.includes(level));
+    const snapshot = contradiction(kept, versions, stage, 'snapshot', timeLimit, isLast && SNAPSHOTS.includes(level));
     cycles.push(...snapshot.cycles);
     if (snapshot.cycles.length > 0) continue;
     if (SNAPSHOTS.includes(level)) undecided = snapshot.undecided;
     if (has('G2')) continue;
-    const serial = contradiction(kept, versions, stage, 'serial', patience, isLast && SERIAL.includes(level));
+    const serial = contradiction(kept, versions, stage, 'serial', timeLimit, isLast && SERIAL.includes(level));
     cycles.push(...serial.cycles);
     if (SERIAL.includes(level)) undecided = serial.undecided;
   }
@@ -212,7 +217,7 @@ function circularReads(
   kept: readonly Transaction[],
   versions: RegisterVersions,
   stage: Stage,
-  patience: Patience,
+  timeLimit: TimeLimit,
 ): readonly Anomaly[] {
   const edges = new EdgeList();
   for (const { writer, readers, number } of versions.all) {
@@ -220,7 +225,7 @@ function circularReads(
   }
   if (stage.process) addProcessOrder(edges, kept);
   const nodes = stage.realtime ? addRealtimeOrder(edges, kept) : kept.length;
-  const cycles = anomalousCycles(graphOf(edges, nodes), stage, patience);
+  const cycles = anomalousCycles(graphOf(edges, nodes), stage, timeLimit);
   return cycles.map((cycle) => anomalyOf(cycle, edges, kept, namesOf(versions)));
 }
 
@@ -233,13 +238,13 @@ function contradiction(
   versions: RegisterVersions,
   stage: Stage,
   semantics: Semantics,
-  patience: Patience,
+  timeLimit: TimeLimit,
   isDemanded: boolean,
 ): Told {
-  const { graph, isAcyclic, undecided } = saturate(kept, versions, stage, semantics, patience, isDemanded);
+  const { graph, isAcyclic, undecided } = saturate(kept, versions, stage, semantics, timeLimit, isDemanded);
   if (isAcyclic) return { cycles: [], undecided };
   const isMeant = ({ name }: Cycle) => semantics === 'serial' || !name.startsWith('G2');
-  const cycle = anomalousCycles(graph, stage, patience).find(isMeant);
+  const cycle = anomalousCycles(graph, stage, timeLimit).find(isMeant);
   if (cycle === undefined) return { cycles: [], undecided: undecided + 1 };
   const plain = semantics === 'serial' ? 'G2' : cycle.name.startsWith('G-nonadjacent') ? 'G-nonadjacent' : 'G-single';
   const named = { ...cycle, name: `${plain}${stage.suffix}` as AnomalyName };

@@ -1,4 +1,4 @@
-import type { Patience } from '../budget/patience.ts';
+import type { TimeLimit } from '../budget/time-limit.ts';
 import { componentsOf, EdgeList, type Graph, graphOf, PROCESS, REALTIME, RW, WR, WW } from './graph.ts';
 import { addProcessOrder, addRealtimeOrder } from './orders.ts';
 import { Reachability } from './reachability.ts';
@@ -47,11 +47,11 @@ export function saturate(
   versions: RegisterVersions,
   orders: Orders,
   semantics: Semantics,
-  patience: Patience,
+  timeLimit: TimeLimit,
   /** Whether the verdict rests on it; else it is only asked for a name of what is wrong, and less is spent on it. */
   isDemanded = true,
 ): Saturated {
-  const known = new Known(kept, orders, semantics, patience);
+  const known = new Known(kept, orders, semantics, timeLimit);
   let open: Pair[] = [];
   let unseen = 0;
   for (const version of versions.all) {
@@ -60,7 +60,7 @@ export function saturate(
     for (const over of version.overwriters) known.order(version, over);
   }
   for (const key of versions.keys) {
-    if (patience.isOver()) {
+    if (timeLimit.isOver()) {
       unseen += 1;
       continue;
     }
@@ -72,9 +72,12 @@ export function saturate(
 
   const mayVisit = isDemanded ? VISITS : NAMING_VISITS;
   let isAcyclic = !known.hasCycle();
-  for (let changed = true; changed && isAcyclic && open.length > 0 && known.visits < mayVisit && !patience.isOver(); ) {
+  for (
+    let changed = true;
+    changed && isAcyclic && open.length > 0 && known.visits < mayVisit && !timeLimit.isOver();
+  ) {
     const before = open.length;
-    open = open.filter((pair) => known.visits >= mayVisit || patience.isOver() || known.force(pair) === 'open');
+    open = open.filter((pair) => known.visits >= mayVisit || timeLimit.isOver() || known.force(pair) === 'open');
     changed = open.length < before;
     isAcyclic = !changed || !known.hasCycle();
   }
@@ -106,12 +109,12 @@ class Known {
   readonly #nodes: number;
   readonly #copies: 1 | 2;
   readonly #reachability: Reachability;
-  readonly #patience: Patience;
+  readonly #timeLimit: TimeLimit;
   #mayVisit = 0;
 
-  constructor(kept: readonly Transaction[], orders: Orders, semantics: Semantics, patience: Patience) {
+  constructor(kept: readonly Transaction[], orders: Orders, semantics: Semantics, timeLimit: TimeLimit) {
     this.#kept = kept;
-    this.#patience = patience;
+    this.#timeLimit = timeLimit;
     if (orders.process) addProcessOrder(this.#edges, kept);
     this.#nodes = orders.realtime ? addRealtimeOrder(this.#edges, kept) : kept.length;
     this.#copies = semantics === 'serial' ? 1 : 2;
@@ -196,7 +199,7 @@ class Known {
     while (stuckAt !== -1) {
       const latest = guesses.slice(-TURNED).reverse();
       const isPast = latest.some(({ at, before }) => {
-        if (turned.has(at) || this.visits > this.#mayVisit || this.#patience.isOver()) return false;
+        if (turned.has(at) || this.visits > this.#mayVisit || this.#timeLimit.isOver()) return false;
         while (guesses.length > 0 && guesses[guesses.length - 1]!.at >= at) guesses.pop();
         this.#cutTo(before);
         turned.add(at);
@@ -214,7 +217,7 @@ class Known {
   /** Decides pairs up to one of them; returns the first that is contradicted, −1 when none is. */
   #decide(pairs: readonly Pair[], from: number, to: number, guesses: Guess[], turned: ReadonlySet<number>): number {
     for (let at = from; at < to; at += 1) {
-      if (this.visits > this.#mayVisit || this.#patience.isOver()) return at;
+      if (this.visits > this.#mayVisit || this.#timeLimit.isOver()) return at;
       const before = this.#extent();
       const outcome = this.force(pairs[at]!);
       if (outcome === 'contradicted') return at;

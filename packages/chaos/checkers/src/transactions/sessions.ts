@@ -1,4 +1,4 @@
-import type { Patience } from '../budget/patience.ts';
+import type { TimeLimit } from '../budget/time-limit.ts';
 import { type EdgeList, PROCESS } from './graph.ts';
 import type { AnomalyName } from './levels.ts';
 import type { KeyVersions, RegisterVersions, Version } from './register-versions.ts';
@@ -34,7 +34,7 @@ export function brokenGuarantees(
   kept: readonly Transaction[],
   versions: RegisterVersions,
   base: EdgeList,
-  patience: Patience,
+  timeLimit: TimeLimit,
 ): readonly Broken[] {
   const sessions = sessionsOf(kept, versions);
   const { turnOf } = sessions;
@@ -100,10 +100,10 @@ export function brokenGuarantees(
     if (order === 'of writes') addWrites(forced.edges, kept, versions);
     if (order === 'of reads before writes') addReadsBeforeWrites(forced.edges, kept, versions, chains);
     const missed = missedInitially(versions, writersSeen, mustSee);
-    if (missed === undefined) force(versions, forced, chains, writersSeen, mustSee, patience);
+    if (missed === undefined) force(versions, forced, chains, writersSeen, mustSee, timeLimit);
     const shown =
       missed === undefined
-        ? cycleIn(forced, kept, versions, chains.nodes(), patience, because)
+        ? cycleIn(forced, kept, versions, chains.nodes(), timeLimit, because)
         : missedAll(kept, versions, missed.reader, missed.initial, missed.writer, because);
     if (shown !== undefined) broken.push({ name, what, shown });
   }
@@ -198,10 +198,10 @@ function force(
   chains: Chains,
   writersSeen: (read: readonly Version[]) => ReadonlySet<number>,
   mustSee: MustSee,
-  patience: Patience,
+  timeLimit: TimeLimit,
 ): void {
   for (const [node, read] of readsOf.entries()) {
-    if (patience.isOver()) break;
+    if (timeLimit.isOver()) break;
     const writers = writersSeen(read);
     for (const version of read) {
       const { key, writer } = version;

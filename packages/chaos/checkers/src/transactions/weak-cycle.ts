@@ -1,4 +1,4 @@
-import type { Patience } from '../budget/patience.ts';
+import type { TimeLimit } from '../budget/time-limit.ts';
 import { shortestThrough } from './cycles.ts';
 import { type EdgeList, graphOf, PROCESS, WR, WW } from './graph.ts';
 import type { RegisterVersions, Version } from './register-versions.ts';
@@ -41,13 +41,13 @@ export function cycleIn(
   kept: readonly Transaction[],
   versions: RegisterVersions,
   nodes: number,
-  patience: Patience,
+  timeLimit: TimeLimit,
   because: Because,
 ): Shown | undefined {
   const { edges } = forced;
   const graph = graphOf(edges, nodes);
   for (const kind of [WW, WR, PROCESS]) {
-    const cycle = shortestThrough(graph, patience, kind, WW | WR | PROCESS);
+    const cycle = shortestThrough(graph, timeLimit, kind, WW | WR | PROCESS);
     if (cycle === undefined) continue;
     const first = cycle.findIndex((edge) => edges.from[edge]! < kept.length);
     const hops = hopsOf([...cycle.slice(first), ...cycle.slice(0, first)], edges, kept.length);

@@ -1,4 +1,4 @@
-import type { Patience } from '../budget/patience.ts';
+import type { TimeLimit } from '../budget/time-limit.ts';
 import type { Anomaly } from './anomaly.ts';
 import { causalViolation } from './causality.ts';
 import { EdgeList, WR, WW } from './graph.ts';
@@ -27,7 +27,7 @@ export interface WeakAnomalies {
 export function weakAnomalies(
   kept: readonly Transaction[],
   versions: RegisterVersions,
-  patience: Patience,
+  timeLimit: TimeLimit,
   known = new EdgeList(),
 ): WeakAnomalies {
   const base = new EdgeList();
@@ -41,15 +41,15 @@ export function weakAnomalies(
   note(
     'monotonic-view',
     'a transaction saw a part of what another wrote, and later missed a newer part of it',
-    missedParts(kept, versions, base, 'later', patience),
+    missedParts(kept, versions, base, 'later', timeLimit),
   );
   note(
     'fractured-read',
     'a transaction saw one part of what another wrote and missed a newer part of it',
-    missedParts(kept, versions, base, 'any', patience),
+    missedParts(kept, versions, base, 'any', timeLimit),
   );
-  for (const { name, what, shown } of brokenGuarantees(kept, versions, base, patience)) note(name, what, shown);
-  const causal = causalViolation(kept, versions, patience, base);
+  for (const { name, what, shown } of brokenGuarantees(kept, versions, base, timeLimit)) note(name, what, shown);
+  const causal = causalViolation(kept, versions, timeLimit, base);
   if (causal === 'too many') return { found, unjudged: 'there are too many processes to judge causality' };
   note('causality-violation', 'a transaction missed a write that came causally before it', causal);
   return { found, unjudged: undefined };
@@ -73,7 +73,7 @@ function missedParts(
   versions: RegisterVersions,
   base: EdgeList,
   which: 'later' | 'any',
-  patience: Patience,
+  timeLimit: TimeLimit,
 ): Shown | undefined {
   const { readsOf, writesOf } = versions;
   const because: Because = (story, reader, missed) => {
@@ -92,5 +92,5 @@ function missedParts(
       }
     }
   }
-  return cycleIn(forced, kept, versions, kept.length, patience, because);
+  return cycleIn(forced, kept, versions, kept.length, timeLimit, because);
 }

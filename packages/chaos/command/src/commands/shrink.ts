@@ -1,6 +1,6 @@
 import { basename, dirname, resolve } from 'node:path';
 import { Misuse } from '@qflow/core';
-import { leverOfRun, stateDirectory } from '@qflow/host';
+import { killSwitchOfRun, stateDirectory } from '@qflow/host';
 import type { Catalogues } from '@qflow/runner';
 import { oneRun, shrinkTimeOf, thisProgram, withPlugins } from '@qflow/runner';
 import { fileWriter } from '@qflow/runner/results';
@@ -21,7 +21,7 @@ export async function shrink(file: string, flags: ShrinkFlags, io: Io, known: Ca
   const program = thisProgram();
   const runs = openRuns(1, io, catalogues);
   const say = (line: string): void => io.error(`${line}\n`);
-  const ending = endingOf(io, leverOfRun(stateDirectory(io.environment)), say, () => void runs.close());
+  const ending = endingOf(io, killSwitchOfRun(stateDirectory(io.environment)), say, () => void runs.close());
   try {
     const first = await oneRun(orderOf(recorded, program), catalogues, ending.signal);
     if (first.failure === null) {

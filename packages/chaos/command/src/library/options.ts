@@ -66,7 +66,7 @@ const unchecked = [
   'place',
   'runId',
   'version',
-  'lever',
+  'killSwitch',
   'strict',
   'replayFlags',
   'elsewhere',
@@ -82,7 +82,7 @@ const unchecked = [
 export function validate(options: ChaosOptions): void {
   const issue = checked.safeParse(options).error?.issues[0];
   if (issue !== undefined) throw new Misuse('options', `${['options', ...issue.path].join('.')} ${issue.message}`);
-  const wired = (['lever', 'version'] as const).find(
+  const wired = (['killSwitch', 'version'] as const).find(
     (key) => options[key] !== undefined && options.place === undefined,
   );
   if (wired !== undefined) throw new Misuse(wired, `options.${wired} applies only with options.place; leave it out`);

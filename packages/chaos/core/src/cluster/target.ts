@@ -47,7 +47,7 @@ export interface Target extends Terms {
   readonly reports?: readonly string[];
   /** What messages between its nodes begin with, where the first byte tells their kinds apart. Absent: nobody knows. */
   readonly messages?: readonly number[];
-  /** Names of settings that a storm may turn. The system has to keep its promises with any of them, at any value. */
+  /** Names of settings that a swarm run may turn. The system has to keep its promises with any of them, at any value. */
   readonly knobs?: readonly string[];
   /** The JSON of a file that `explore --corpus` wrote: a search without a file of its own begins with these worlds. */
   corpus?(): Promise<unknown>;

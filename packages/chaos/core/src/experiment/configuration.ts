@@ -51,7 +51,7 @@ export const runConfigurationSchema = z.strictObject({
   /** Clients stop asking at `harmMs`, though some nodes stay dead for longer. Meanwhile the others are looked at. */
   endsBare: z.literal(true).optional(),
   /**
-   * Faults without `lastsMs` stay in force after all others, until the healthy nodes have caught up and answered every read. Clients stop
+   * The stored name of a permanent fault. Faults without `lastsMs` stay in force after all others, until the healthy nodes have caught up and answered every read. Clients stop
    * asking so long after the harm began.
    */
   siege: z.strictObject({ asksForMs: positiveMs }).optional(),

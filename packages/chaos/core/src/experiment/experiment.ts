@@ -83,9 +83,9 @@ export interface Experiment {
   /** The timeline waits for service after each fault, also on a target without promises. */
   readonly isPaced?: true;
   /** Its timeline is an example of what may come: a seed that draws the world draws all of the harm, too, and much of it. */
-  readonly isStorm?: true;
+  readonly isSwarm?: true;
   /**
-   * The system stays safe however many nodes are down, slow or cut off at once, and serves again afterwards. So some storms are
+   * The system stays safe however many nodes are down, slow or cut off at once, and serves again afterwards. So some swarm runs are
    * outages: only lost disks and Byzantine nodes stay within the tolerance there.
    */
   readonly survivesOutages?: true;

@@ -18,7 +18,7 @@ const allKinds = [
   { kind: 'damage-log', how: 'tear' },
   { kind: 'wipe' },
   { kind: 'partition', shape: 'aside' },
-  // Longer than most systems are patient with who leads them.
+  // Longer than most systems' timeout for their leader.
   { kind: 'latency', delayMs: 700, jitterMs: 300 },
   { kind: 'slow-disk', syncMs: [50, 200] },
   { kind: 'full-disk' },
@@ -104,7 +104,7 @@ export function roomIn(experiment: Experiment, drawn: RunConfiguration, toleranc
     added: added as readonly EntryData[],
     /** False when there was no room. The first of the entries begins at 0. */
     add(entries: readonly EntryData[], random: Random): boolean {
-      const moments = momentsFor(entries, timeline, drawn.harmMs, members, experiment.isStorm === true);
+      const moments = momentsFor(entries, timeline, drawn.harmMs, members, experiment.isSwarm === true);
       if (moments.length === 0) return false;
       const atMs = moments[random.between(0, moments.length - 1)]!;
       const more = entries.map((entry) => later(entry, atMs));
@@ -116,7 +116,7 @@ export function roomIn(experiment: Experiment, drawn: RunConfiguration, toleranc
       if (disksLost(all, tolerance) > Math.max(tolerance, disksLost(timeline, tolerance))) return false;
       // Cuts add up in ways that depend on whom they hit.
       const beside = all.filter((entry) => !isOfEverybody(entry.fault.data));
-      if (experiment.isStorm === true && mostHarmed(beside, drawn.harmMs, members) > tolerance) return false;
+      if (experiment.isSwarm === true && mostHarmed(beside, drawn.harmMs, members) > tolerance) return false;
       added.push(...more);
       timeline = all;
       return true;
@@ -173,7 +173,7 @@ function momentsFor(
   timeline: readonly TimelineEntry[],
   harmMs: number,
   members: Members,
-  isStorm: boolean,
+  isSwarm: boolean,
 ): readonly number[] {
   // What hits everybody comes when nobody else is harmed.
   const isAlone = entries.some(({ fault }) => isOfEverybody(fault));
@@ -187,17 +187,17 @@ function momentsFor(
     const isFull = isAlone ? harmedAt(fromMs) > 0 : harmedAt(fromMs, [{ nodes: anyNode }]) > members.tolerance;
     return isFull ? [{ fromMs, toMs }] : [];
   });
-  // A storm has no bounds of time that a cluster without a quorum would miss.
-  const afterMs = !isStorm && entries.some(({ fault }) => fault.kind === 'wipe') ? REJOINING_MS : CATCHING_UP_MS;
+  // A swarm run has no bounds of time that a cluster without a quorum would miss.
+  const afterMs = !isSwarm && entries.some(({ fault }) => fault.kind === 'wipe') ? REJOINING_MS : CATCHING_UP_MS;
   const isApart = (fromMs: number, span: Span): boolean =>
     span.toMs <= fromMs || span.fromMs >= fromMs + lengthMs + afterMs;
   const all = Array.from(
-    { length: Math.floor((harmMs * (isStorm ? 0.95 : 0.7)) / STEP_MS) + 1 },
+    { length: Math.floor((harmMs * (isSwarm ? 0.95 : 0.7)) / STEP_MS) + 1 },
     (_, step) => step * STEP_MS,
   );
   const lastMs = Math.max(...entries.map(({ starts }) => ('atMs' in starts ? starts.atMs : starts.afterMs)));
   const moments = all.filter((fromMs) => fromMs + lastMs < harmMs && full.every((span) => isApart(fromMs, span)));
-  if (isStorm) return moments;
+  if (isSwarm) return moments;
   // Who comes back while the links of all are harmed takes as long as they are: better before or after, if that can be.
   const calm = moments.filter((fromMs) => everybodys.every((span) => isApart(fromMs, span)));
   return calm.length > 0 ? calm : moments;

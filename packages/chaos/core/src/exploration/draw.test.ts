@@ -69,10 +69,10 @@ test('no more nodes are harmed at once, and no more disks lost in all, than the 
   );
 });
 
-test('a storm stays within the tolerance, unless all nodes die at once while nothing else is harmed', () => {
-  const storm = experiment({
+test('a swarm run stays within the tolerance, unless all nodes die at once while nothing else is harmed', () => {
+  const swarm = experiment({
     ...one,
-    isStorm: true,
+    isSwarm: true,
     beyondTolerance: { nodes: 64, why: 'disks keep it', isAlone: true },
   });
   const reports = ['vote', 'chunk'];
@@ -80,11 +80,11 @@ test('a storm stays within the tolerance, unless all nodes die at once while not
   let atOneNode = 0;
   fc.assert(
     fc.property(seeds, (seed) => {
-      const request = { experiment: storm, target: { ...target, reports }, settings: settingsSchema.parse({}) };
+      const request = { experiment: swarm, target: { ...target, reports }, settings: settingsSchema.parse({}) };
       const configuration = draw({ registry, ...request, random: createRandom(seed) });
       const { nodes, harmMs } = configuration;
       const tolerance = target.tolerance(nodes);
-      const { timeline } = configured(storm, configuration, registry);
+      const { timeline } = configured(swarm, configuration, registry);
       const isOfAll = ({ fault }: (typeof timeline)[number]) => fault.nodes === 'all' && fault.name === 'crash';
       const usual = timeline.filter((entry) => !isOfAll(entry));
       for (const { fault } of timeline) kinds.add(fault.name);
@@ -113,13 +113,13 @@ test('a node that lost its disk has time to take part again before as many die a
   expect(Math.min(...restsMs)).toBeGreaterThanOrEqual(1_500);
 });
 
-test('in some storms a node dies for good amid other harm, but only where the cluster survives more than that', () => {
-  const storm = experiment({
+test('in some swarm runs a node dies for good amid other harm, but only where the cluster survives more than that', () => {
+  const swarm = experiment({
     ...one,
-    isStorm: true,
+    isSwarm: true,
     beyondTolerance: { nodes: 64, why: 'disks keep it', isAlone: true },
   });
-  const sizes = Array.from({ length: 40 }, (_, seed) => drawn(seed, storm))
+  const sizes = Array.from({ length: 40 }, (_, seed) => drawn(seed, swarm))
     .filter(({ timeline, harmMs }) =>
       timeline.some(
         ({ fault, starts, lastsMs }) => fault.kind === 'crash' && lastsMs! >= harmMs && startMsOf(starts) < harmMs - 1,

@@ -14,14 +14,14 @@ import { drawMaintenance } from './maintenance/draw-maintenance.ts';
 import { drawRealTime } from './maintenance/draw-real-time.ts';
 import { drawOutage, mayHaveOutages } from './outage/draw-outage.ts';
 import { drawRecipe } from './outage/recipe.ts';
+import { drawPermanentFault } from './permanent-fault/draw-permanent-fault.ts';
 import type { DrawRequest } from './request.ts';
-import { drawSiege } from './siege/draw-siege.ts';
-import { drawBareQuorum } from './storm/bare-quorum.ts';
-import { drawEnd, drawLength, drawStormyWorld } from './storm/draw-course.ts';
-import { drawStormyHarm } from './storm/draw-harm.ts';
+import { drawBareQuorum } from './swarm/bare-quorum.ts';
+import { drawEnd, drawLength, drawSwarmWorld } from './swarm/draw-course.ts';
+import { drawSwarmHarm } from './swarm/draw-harm.ts';
 
-/** Where a system survives outages: the share of storms that are sieges, and the share of the others that are outages. */
-const SIEGES = 0.25;
+/** Where a system survives outages: the share of swarm runs that are permanent-fault runs, and the share of the others that are outages. */
+const PERMANENT_FAULTS = 0.25;
 const OUTAGES = 0.4;
 /** The share of all these scenarios that give way to operator procedures. */
 const MAINTENANCE = 0.1;
@@ -36,18 +36,18 @@ const MAINTENANCE = 0.1;
 export function draw(request: DrawRequest): RunConfiguration {
   const { experiment, target, settings, registry } = request;
   const random = streamOf(request);
-  if (experiment.isStorm === true && request.offers !== undefined) return drawRealTime({ ...request, random });
+  if (experiment.isSwarm === true && request.offers !== undefined) return drawRealTime({ ...request, random });
   const kind = kindOf(request);
   if (kind === 'maintenance') return drawMaintenance({ ...request, random: random.stream('maintenance') });
-  if (kind === 'siege') return drawSiege({ ...request, random: random.stream('siege') });
+  if (kind === 'permanent-fault') return drawPermanentFault({ ...request, random: random.stream('siege') });
   if (kind === 'outage') {
     const outage = { ...request, random: random.stream('outage') };
     return drawOutage(outage, drawRecipe(outage));
   }
-  const isStorm = experiment.isStorm === true;
-  const timeline = isStorm ? [] : inOrder(experiment, random.stream('order'));
+  const isSwarm = experiment.isSwarm === true;
+  const timeline = isSwarm ? [] : inOrder(experiment, random.stream('order'));
   const written = plainConfiguration({ ...experiment, timeline, order: 'written' });
-  const plain = isStorm ? { ...written, harmMs: drawLength(written.harmMs, random.stream('length')) } : written;
+  const plain = isSwarm ? { ...written, harmMs: drawLength(written.harmMs, random.stream('length')) } : written;
   const nodes = drawSize(experiment, target, settings, random.stream('size'));
   const isAllowed = (moved: readonly EntryData[]): boolean =>
     harmsNoMoreThanAllowed(
@@ -68,7 +68,7 @@ export function draw(request: DrawRequest): RunConfiguration {
   };
   const damage = drawFurther(request, drawn, random.stream('damage'));
   const whole = { ...drawn, timeline: [...drawn.timeline, ...damage], isTimed: false };
-  if (!isStorm) return hasRounds(experiment, settings) ? { ...whole, hasRounds: true } : whole;
+  if (!isSwarm) return hasRounds(experiment, settings) ? { ...whole, hasRounds: true } : whole;
   return drawBareQuorum({ ...request, random: random.stream('bare') }, drawEnd(whole, random.stream('end')));
 }
 
@@ -76,11 +76,11 @@ const streamOf = ({ experiment, random }: DrawRequest): Random =>
   random.stream('configuration').stream(experiment.name);
 
 /** Tells the kind of world that `draw` would give, without the cost of drawing it. */
-export function kindOf(request: DrawRequest): 'maintenance' | 'siege' | 'outage' | 'tolerated' {
+export function kindOf(request: DrawRequest): 'maintenance' | 'permanent-fault' | 'outage' | 'tolerated' {
   if (!mayHaveOutages(request)) return 'tolerated';
   const random = streamOf(request);
   if (random.stream('is maintenance').unit() < MAINTENANCE) return 'maintenance';
-  if (random.stream('is siege').unit() < SIEGES) return 'siege';
+  if (random.stream('is siege').unit() < PERMANENT_FAULTS) return 'permanent-fault';
   return random.stream('is outage').unit() < OUTAGES ? 'outage' : 'tolerated';
 }
 
@@ -92,14 +92,14 @@ export function drawFurther(
 ): readonly EntryData[] {
   const tolerance = target.tolerance(drawn.nodes);
   const { reports = [], messages = [] } = target;
-  return experiment.isStorm === true
-    ? drawStormyHarm(experiment, drawn, { tolerance, reports, messages, registry }, random)
+  return experiment.isSwarm === true
+    ? drawSwarmHarm(experiment, drawn, { tolerance, reports, messages, registry }, random)
     : drawDamage(experiment, drawn, tolerance, registry, random);
 }
 
 const sizes = [4, 5, 6, 7, 8, 9, 10] as const;
-/** Of seven nodes two may be harmed at a time. More come through little more in a storm, and cost much more. */
-const sizesInStorm = [4, 5, 7, 7, 7] as const;
+/** Of seven nodes two may be harmed at a time. More come through little more in a swarm run, and cost much more. */
+const sizesInSwarm = [4, 5, 7, 7, 7] as const;
 
 /** The experiment's own, or any other in which its harm is as allowed as it is there. */
 function drawSize(experiment: Experiment, target: DrawRequest['target'], settings: ChaosTestConfig, random: Random) {
@@ -107,10 +107,10 @@ function drawSize(experiment: Experiment, target: DrawRequest['target'], setting
   const isNamed = experiment.timeline.some(({ fault }) => typeof fault.nodes === 'object' && 'names' in fault.nodes);
   const isOwn = random.unit() < 0.4;
   // Names, and harm past the tolerance, are thought out for one size.
-  const isBeyond = experiment.beyondTolerance !== undefined && experiment.isStorm !== true;
+  const isBeyond = experiment.beyondTolerance !== undefined && experiment.isSwarm !== true;
   const isFixed = isNamed || experiment.cluster.isFixed === true || isBeyond;
   if (isOwn || isFixed) return own;
-  const fitting = (experiment.isStorm === true ? sizesInStorm : sizes).filter((nodes) => {
+  const fitting = (experiment.isSwarm === true ? sizesInSwarm : sizes).filter((nodes) => {
     const sized = { ...experiment, cluster: { ...experiment.cluster, nodes } };
     const tolerance = target.tolerance(nodes);
     return tolerance > 0 && hasLinksToHarm(sized, tolerance) && harmsNoMoreThanAllowed(sized, { target, settings });
@@ -132,13 +132,13 @@ function hasLinksToHarm({ cluster, timeline }: Experiment, tolerance: number): b
  * links lose no message that a fault is verified by.
  */
 export function drawWorld(
-  { experiment: { timeline, harmMs, isStorm, workload }, target }: Pick<DrawRequest, 'experiment' | 'target'>,
+  { experiment: { timeline, harmMs, isSwarm, workload }, target }: Pick<DrawRequest, 'experiment' | 'target'>,
   nodes: number,
   random: Random,
 ): RunConfiguration['conditions'] {
   const drawn = drawConditions(nodes, harmMs, random);
   if (drawn === null) return null;
-  if (isStorm === true) return drawStormyWorld(drawn, target.knobs ?? [], random.stream('storm'));
+  if (isSwarm === true) return drawSwarmWorld(drawn, target.knobs ?? [], random.stream('storm'));
   const isLossless = timeline.some(({ fault }) => fault.traits?.includes('needs-lossless-links'));
   const does = (harm: Capability): boolean => timeline.some(({ fault }) => fault.needs.includes(harm));
   return {
@@ -168,8 +168,8 @@ function drawWorkload(
   const ratePerSecond = Math.round(rate * (1 + random.unit() / 2));
   const mix = { read: random.between(1, 10), write: random.between(1, 10), cas: random.between(0, 10) };
   // Impatient clients never learn of outcomes that come late.
-  const patience = random.unit() < 0.6 ? {} : { timeoutMs: random.between(500, 1_500) };
-  return { name: own.name, options: { ...own.options, keys, ratePerSecond, mix, ...patience } };
+  const timeout = random.unit() < 0.6 ? {} : { timeoutMs: random.between(500, 1_500) };
+  return { name: own.name, options: { ...own.options, keys, ratePerSecond, mix, ...timeout } };
 }
 
 /**

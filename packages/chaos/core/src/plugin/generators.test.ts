@@ -2,7 +2,7 @@ import { createRandom } from '@qflow/simulation';
 import { expect, test } from 'vitest';
 import { configured } from '../exploration/configured.ts';
 import { draw } from '../exploration/draw.ts';
-import { hardy, tolerance } from '../exploration/testing/storms.ts';
+import { hardy, tolerance } from '../exploration/testing/swarms.ts';
 import type { FaultOptions } from '../faults/fault-options.ts';
 import { pause } from '../faults/pause.ts';
 import { settingsSchema } from '../settings/settings.ts';

@@ -11,7 +11,7 @@ import type { ChaosTestResults, ExperimentResult } from '../result/result.ts';
 import { type AlertChannel, alertsOf } from '../safety/alert.ts';
 import { Alerting } from '../safety/alerting.ts';
 import { CircuitBreaker } from '../safety/circuit-breaker.ts';
-import { Halted, type SafetyLever } from '../safety/lever.ts';
+import { Halted, type KillSwitch } from '../safety/kill-switch.ts';
 import { defaultSafetyRules } from '../safety/rules.ts';
 import { flagsOf } from '../settings/flags.ts';
 import { assemble, type FinishedExperiment } from './assemble.ts';
@@ -35,7 +35,7 @@ export interface SuiteOptions extends Omit<RunnerOptions, 'onProgress'> {
   readonly version: string;
   /** Digest of the target's bundle, where it has one. */
   /** Stops the run when it is pulled. */
-  readonly lever?: SafetyLever;
+  readonly killSwitch?: KillSwitch;
   /** Who is told of aborts, failures and residue. */
   readonly alerts?: readonly AlertChannel[];
   /** Not runnable counts as inconclusive in the exit code. */
@@ -63,7 +63,7 @@ export interface SuiteOptions extends Omit<RunnerOptions, 'onProgress'> {
 export class ChaosTestSuite {
   readonly #options: SuiteOptions;
   readonly #experiments: readonly Experiment[];
-  /** Cuts the run short, whoever asks for it first: the user, or the safety lever. */
+  /** Cuts the run short, whoever asks for it first: the user, or the kill switch. */
   readonly #cut = new AbortController();
   readonly #breaker: CircuitBreaker;
   readonly #alerts: Alerting;
@@ -88,11 +88,11 @@ export class ChaosTestSuite {
   }
 
   async run(): Promise<ChaosTestResults> {
-    const { signal, lever } = this.#options;
+    const { signal, killSwitch } = this.#options;
     const interrupt = (): void => this.#cut.abort(signal?.reason);
     if (signal?.aborted) interrupt();
     signal?.addEventListener('abort', interrupt, { once: true });
-    const unwatch = lever?.watch((halt) => this.#cut.abort(new Halted(halt)));
+    const unwatch = killSwitch?.watch((halt) => this.#cut.abort(new Halted(halt)));
     try {
       return await this.#all();
     } finally {

@@ -49,8 +49,8 @@ test('a host that does not tell its figures in time is starved', async () => {
 
 test('a reading that fails is no starvation', async () => {
   const watch = new HostWatch({ host: () => Promise.reject(new Error('no such directory')) });
-  const patient = { sleep: () => new Promise(() => undefined) } as unknown as RunClock;
+  const neverWaking = { sleep: () => new Promise(() => undefined) } as unknown as RunClock;
 
-  await expect(watch.readWithin(patient, 5_000)).rejects.toThrow('no such directory');
+  await expect(watch.readWithin(neverWaking, 5_000)).rejects.toThrow('no such directory');
   expect(watch.starvation()).toBeNull();
 });

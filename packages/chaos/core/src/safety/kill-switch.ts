@@ -8,7 +8,7 @@ export interface Halt {
  * The one switch that stops every run of a machine and blocks new ones, a port: a file in `environments/host`. Latched:
  * once pulled it stays so, whoever ends meanwhile, until somebody resumes. One that cannot be read counts as pulled.
  */
-export interface SafetyLever {
+export interface KillSwitch {
   halted(): Halt | null;
   /** Resolves once it is durable. Pulled already, it keeps its first reason. */
   halt(reason: string): Promise<Halt>;
@@ -18,7 +18,7 @@ export interface SafetyLever {
   watch(onHalt: (halt: Halt) => void): () => void;
 }
 
-/** The safety lever was pulled. Reason of the abort of a run. */
+/** The kill switch was used. Reason of the abort of a run. */
 export class Halted extends Error {
   override readonly name = 'Halted';
   readonly halt: Halt;

@@ -71,7 +71,7 @@ async function watch(
 ): Promise<void> {
   const { clock } = options.cluster;
   const everyMs = condition.stop === 'probe' ? (condition.everyMs ?? PROBED_EVERY_MS) : (options.pollMs ?? 200);
-  const patienceMs = 'forMs' in condition ? (condition.forMs ?? 0) : 0;
+  const toleratedMs = 'forMs' in condition ? (condition.forMs ?? 0) : 0;
   let sinceMs: number | null = null;
 
   for (;;) {
@@ -92,7 +92,7 @@ async function watch(
     }
     if (signal.aborted) return;
     sinceMs = violation === null ? null : (sinceMs ?? nowMs);
-    if (violation !== null && sinceMs !== null && nowMs - sinceMs >= patienceMs) {
+    if (violation !== null && sinceMs !== null && nowMs - sinceMs >= toleratedMs) {
       stop(new StoppedForSafety(violation, condition));
     }
     options.onReading?.(condition, violation === null);

@@ -24,7 +24,7 @@ export interface Workload {
   readonly options?: Readonly<Record<string, Json>>;
   /** Options that a generated scenario changes. */
   vary?(random: Random): Readonly<Record<string, Json>>;
-  /** A smaller inbox drops a part of each large transfer, so generated scenarios raise it to this size. Storms do not. */
+  /** A smaller inbox drops a part of each large transfer, so generated scenarios raise it to this size. Swarm runs do not. */
   readonly leastInboxBytes?: number;
   readonly ratePerSecond: number;
   /** The user's file states this rate, so an overload does not lower it. */

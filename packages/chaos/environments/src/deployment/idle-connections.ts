@@ -18,9 +18,9 @@ const atMost = 1_000;
 
 /**
  * @param room how many more the server can take, as far as anybody knows
- * @param isPatient counts those as turned away, too, whom the server had taken before
+ * @param countsDropped counts those as turned away, too, whom the server had taken before
  */
-export function crowdAt(endpoint: string, room: () => number, isPatient = false): Crowd {
+export function crowdAt(endpoint: string, room: () => number, countsDropped = false): Crowd {
   const { hostname, port } = new URL(endpoint);
   const host = hostname.replace(/^\[|\]$/g, '');
   const inside = new Set<Socket>();
@@ -39,7 +39,7 @@ export function crowdAt(endpoint: string, room: () => number, isPatient = false)
     socket.on('close', () => {
       // Not one that has left by itself.
       const isNew = !hasHeard && performance.now() - openedMs < turnedAwayWithinMs;
-      if (inside.delete(socket) && (isPatient || isNew)) {
+      if (inside.delete(socket) && (countsDropped || isNew)) {
         turnedAway += 1;
       }
     });

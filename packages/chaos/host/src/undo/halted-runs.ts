@@ -3,9 +3,9 @@ import { realpathSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stateOf } from '../processes/identity.ts';
 import { type Halting, mayUse, type Reach } from './halting.ts';
+import { ownUid } from './kill-switch.ts';
 import { findPresent, keyOf, type Presence } from './presence.ts';
 import { readRunRecords, recordsFolderOf } from './run-records.ts';
-import { ownUid } from './safety-lever.ts';
 
 /** The state of a run after a halt. `leftovers`: its process has ended, and its faults or nodes have not. */
 export interface HaltedRun {

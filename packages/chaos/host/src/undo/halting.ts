@@ -2,9 +2,9 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { Halt } from '@qflow/core';
+import { accountFolder, haltFileIn, haltIn, machineFolder, ownUid } from './kill-switch.ts';
 import { isOwnFolder, makeOwnFolder } from './own-path.ts';
 import { findPresent, type Presence } from './presence.ts';
-import { accountFolder, haltFileIn, haltIn, machineFolder, ownUid } from './safety-lever.ts';
 import { stateDirectory } from './state-directory.ts';
 import { removeWholeFile, writeWholeFile } from './whole-file.ts';
 

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
-import type { Halt, SafetyLever } from '@qflow/core';
+import type { Halt, KillSwitch } from '@qflow/core';
 import { isOwnFolder } from './own-path.ts';
 import { stateDirectory } from './state-directory.ts';
 import { removeWholeFile, writeWholeFile } from './whole-file.ts';
@@ -53,7 +53,7 @@ const trustedHaltIn = (folder: string | null, uid: number): Halt | null =>
 export const machineHalt = (): Halt | null => trustedHaltIn(machineFolder, 0);
 
 /** The kill switch of one state directory. It is also on while `qflow-chaos halt` holds for this account or this machine. */
-export function fileLever(state = stateDirectory()): SafetyLever {
+export function fileLever(state = stateDirectory()): KillSwitch {
   const path = haltFileIn(state);
   const account = accountFolder();
   const widerHalt = (): Halt | null => machineHalt() ?? trustedHaltIn(account, ownUid());

@@ -2,12 +2,12 @@
 // No folder is shared between accounts, so none can be planted, and the entry of a killed process goes with it.
 import { closeSync, constants, mkdirSync, openSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ProcessIdentity, SafetyLever } from '@qflow/core';
+import type { KillSwitch, ProcessIdentity } from '@qflow/core';
 import { identityOf, identityText } from '../processes/identity.ts';
 import { markedProcesses } from '../processes/marked-processes.ts';
 import { partsOf } from '../processes/marks.ts';
 import { openPathsOf } from '../processes/open-paths.ts';
-import { fileLever, ownUid } from './safety-lever.ts';
+import { fileLever, ownUid } from './kill-switch.ts';
 
 type Role = 'run' | 'server';
 
@@ -41,14 +41,14 @@ export function announce(state: string, role: Role): () => void {
 }
 
 /** The kill switch as a run uses it: `halt` lists the run, and waits for it, for as long as it watches. */
-export function leverOfRun(state: string): SafetyLever {
-  const lever = fileLever(state);
+export function killSwitchOfRun(state: string): KillSwitch {
+  const killSwitch = fileLever(state);
   return {
-    ...lever,
+    ...killSwitch,
     watch(onHalt) {
       // This order leaves no gap: either `halt` finds the run, or the run finds the halt.
       const withdraw = announce(state, 'run');
-      const unwatch = lever.watch(onHalt);
+      const unwatch = killSwitch.watch(onHalt);
       return () => {
         unwatch();
         withdraw();

@@ -1,5 +1,5 @@
-import { type Experiment, Misuse, type Obstacle, type SafetyLever } from '@qflow/core';
-import { leverOfRun, machineHalt, stateDirectory } from '@qflow/host';
+import { type Experiment, type KillSwitch, Misuse, type Obstacle } from '@qflow/core';
+import { killSwitchOfRun, machineHalt, stateDirectory } from '@qflow/host';
 import { whyMissing } from '@qflow/systems';
 import { leftoversOf } from '../leftovers/leftovers.ts';
 import { fitting } from '../request/fitting.ts';
@@ -10,7 +10,7 @@ import type { Invocation } from './mode.ts';
 
 /** An invocation that may start. Its request holds only the experiments that its system allows. */
 export interface Admitted extends Invocation, Allowed {
-  readonly lever: SafetyLever;
+  readonly killSwitch: KillSwitch;
   readonly keep: ReturnType<typeof keepOf> | null;
   readonly failOn: ReturnType<typeof failOnFrom>;
 }
@@ -31,8 +31,8 @@ export async function ifAdmitted(
   const failOn = failOnFrom(flags.failOn);
   const allowed = await asOwnSystemAllows(asked, tried);
 
-  const lever = leverOfRun(stateDirectory(io.environment));
-  const halt = lever.halted();
+  const killSwitch = killSwitchOfRun(stateDirectory(io.environment));
+  const halt = killSwitch.halted();
   if (halt !== null) {
     const by = machineHalt() === null ? '' : ' as root';
     io.error(
@@ -46,7 +46,7 @@ export async function ifAdmitted(
       `--out ${asked.out}: holds the undo journals of a killed run; run "qflow-chaos recover" first`,
     );
   }
-  return start({ ...invocation, ...allowed, lever, keep, failOn });
+  return start({ ...invocation, ...allowed, killSwitch, keep, failOn });
 }
 
 interface Allowed {

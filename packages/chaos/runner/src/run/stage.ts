@@ -218,7 +218,7 @@ const sizesOf = ({ experiments }: Work): readonly string[] =>
   experiments.flatMap(({ name, configuration }) => (configuration ? `${name}: ${describeSize(configuration)}` : []));
 
 function optionsOf(
-  { request, runId, directory, lever, io }: Admitted,
+  { request, runId, directory, killSwitch, io }: Admitted,
   { experiments }: Work,
   target: Target,
   printers: readonly Reporter[],
@@ -234,7 +234,7 @@ function optionsOf(
     runId,
     version: version(),
     audit: auditOf(request, io.environment),
-    lever,
+    killSwitch,
     place: runPlace({ directory, runId, hasProcesses: environment.name !== 'simulation', maskLog: request.mask.log }),
     reporters: [
       ...printers,

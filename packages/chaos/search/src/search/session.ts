@@ -42,9 +42,9 @@ export class Session {
 
   /** Why no further run may start, or null. */
   get stopped(): string | null {
-    const { signal, lever } = this.#options;
+    const { signal, killSwitch } = this.#options;
     if (signal?.aborted) return (signal.reason as Error).message;
-    const halt = lever?.halted() ?? null;
+    const halt = killSwitch?.halted() ?? null;
     return halt === null ? this.#breaker.openSince : `halted: ${halt.reason}`;
   }
 

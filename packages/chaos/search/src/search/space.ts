@@ -67,7 +67,7 @@ export async function spacesOf(request: RunRequest): Promise<readonly Space[]> {
       obstacles.push(`${base.name}: ${obstacle}`);
       continue;
     }
-    const hasGenerator = base.isStorm === true && onlyFaults === null && skippedFaults.length === 0;
+    const hasGenerator = base.isSwarm === true && onlyFaults === null && skippedFaults.length === 0;
     const fit = fittedToRun(experimentOf(empty, base.name, request), request) as Experiment;
     const checks = (hasGenerator ? base : fit).checks.map(({ name }) => name);
     const key = JSON.stringify([
@@ -105,7 +105,7 @@ function defaultBases(request: RunRequest): readonly Experiment[] {
     .filter((one) => isBuiltIn(one, request) && (!presumesFencing(one) || target.promises?.fencing === true))
     .toSorted((one, other) => rank(one) - rank(other));
   // An experiment with its own generator covers the workloads that are special to its system.
-  const generating = builtIn.filter(({ isStorm }) => isStorm);
+  const generating = builtIn.filter(({ isSwarm }) => isSwarm);
   const others = builtIn.filter((one) => generating.length === 0 || rank(one) === 0);
   return [...generating, ...others, ...request.experiments.filter((one) => !isBuiltIn(one, request))];
 }

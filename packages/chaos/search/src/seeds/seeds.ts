@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { Halted, misfit, printRunFile, type RunFile, type SafetyLever } from '@qflow/core';
+import { Halted, type KillSwitch, misfit, printRunFile, type RunFile } from '@qflow/core';
 import type { Admitted, Catalogues, RunOrder, RunReport, RunRequest } from '@qflow/runner';
 import { listen, nameOf, replayCommand, thisProgram, writeShard } from '@qflow/runner';
 import { Unwritten } from '@qflow/runner/results';
@@ -22,7 +22,7 @@ import { type Group, Tally } from './tally.ts';
 import { worldsOfSeeds } from './worlds.ts';
 
 /** Runs many simulated worlds side by side, those of a range of seeds or those that search chooses, and sums up. Resolves with the exit code. */
-export async function seeds({ request: asked, directory, lever, io }: Admitted): Promise<number> {
+export async function seeds({ request: asked, directory, killSwitch, io }: Admitted): Promise<number> {
   const catalogues = await withModule(asked.catalogues, asked.module);
   const request = asked.seeds === null ? whatRuns(asked) : asked;
   const { experiments, target, targetName, seeds: range, draws } = request;
@@ -34,7 +34,7 @@ export async function seeds({ request: asked, directory, lever, io }: Admitted):
       ? await searchedWorlds(request, program, io.workingDirectory)
       : worldsOfSeeds(request, range, program);
   const runs = openRuns(request.jobs, io, catalogues);
-  const ending = endingOf(io, lever, say, () => void runs.close());
+  const ending = endingOf(io, killSwitch, say, () => void runs.close());
   try {
     directory.create();
     say(
@@ -109,14 +109,19 @@ function whatRuns(request: RunRequest): RunRequest {
   return experiments.length === 0 ? request : { ...request, experiments };
 }
 
-/** Aborted by a signal of the user's, or when the safety lever is pulled; `end` is called at once then. */
-export function endingOf(io: Pick<Io, 'onSignal'>, lever: SafetyLever, say: (line: string) => void, end: () => void) {
+/** Aborted by a signal of the user's, or when the kill switch is used; `end` is called at once then. */
+export function endingOf(
+  io: Pick<Io, 'onSignal'>,
+  killSwitch: KillSwitch,
+  say: (line: string) => void,
+  end: () => void,
+) {
   const ending = new AbortController();
   const interruption = listen(io, say);
   const interrupt = (): void => ending.abort(interruption.signal.reason);
   interruption.signal.addEventListener('abort', interrupt, { once: true });
   ending.signal.addEventListener('abort', end, { once: true });
-  const unwatch = lever.watch((halt) => ending.abort(new Halted(halt)));
+  const unwatch = killSwitch.watch((halt) => ending.abort(new Halted(halt)));
   return {
     signal: ending.signal,
     stop() {

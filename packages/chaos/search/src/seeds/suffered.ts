@@ -9,12 +9,12 @@ export function sufferedIn({ file, faults }: Pick<RunReport, 'file' | 'faults'>)
   const ends = file.configuration?.endsQuietly === true ? ['no requests after the faults'] : [];
   const outage = file.configuration?.isOutage === true ? ['any number of nodes faulty at once'] : [];
   const bare = file.configuration?.endsBare === true ? ['a bare quorum in the end'] : [];
-  const siege = file.configuration?.siege === undefined ? [] : ['a fault that lasts to the end'];
+  const permanent = file.configuration?.siege === undefined ? [] : ['a fault that lasts to the end'];
   return new Set([
     ...began,
     ...ends,
     ...bare,
-    ...siege,
+    ...permanent,
     ...outage,
     ...(conditions === null ? [] : worldly(conditions)),
   ]);

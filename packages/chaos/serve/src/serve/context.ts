@@ -1,4 +1,4 @@
-import type { SafetyLever } from '@qflow/core';
+import type { KillSwitch } from '@qflow/core';
 import type { Archive } from '../state/archive.ts';
 import type { Store } from '../state/store.ts';
 import type { Events } from './events.ts';
@@ -8,7 +8,7 @@ import type { Setup } from './setup.ts';
 /** The machine, as the server uses it. Tests replace it. */
 export interface Host {
   readonly startJob: StartJob;
-  readonly killSwitch: SafetyLever;
+  readonly killSwitch: KillSwitch;
   /** Undoes the faults and processes that a run has left. Resolves with whether all are gone. */
   recover(runId: string): Promise<boolean>;
   /** The ids of runs whose undo journals are still needed. */

@@ -8,13 +8,13 @@ export function realHost(io: Io): Host {
   const reach = reachOf(io.environment);
   const { state } = reach;
   announce(state, 'server');
-  const lever = fileLever(state);
+  const killSwitch = fileLever(state);
   const leftovers = () => findLeftovers(state).leftovers.filter((one) => !isNothing(one));
   const warn = (line: string) => io.error(`Warning: ${line}\n`);
   return {
     startJob: childJobs(io),
     // A token gives no power over the machine: the server of root neither sets nor lifts the halt of all users.
-    killSwitch: process.geteuid?.() === 0 ? lever : { ...lever, resume: () => resumeRuns(reach) },
+    killSwitch: process.geteuid?.() === 0 ? killSwitch : { ...killSwitch, resume: () => resumeRuns(reach) },
     recover: async (id) =>
       undoLeftovers(
         leftovers().filter(({ runId }) => runId === id),

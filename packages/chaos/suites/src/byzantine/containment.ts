@@ -1,10 +1,10 @@
 import { agreement, completedOperations, consistentVotes, recovered } from '@qflow/checkers';
 import { at, experiment, seconds } from '@qflow/core';
 import {
-  accusesOnlyLiars,
+  accusesOnlyByzantine,
+  detectsByzantineNodes,
   effectsOnce,
   falseResults,
-  findsLiarsOut,
   flood,
   flows,
   flowsComplete,
@@ -41,8 +41,8 @@ export const containment = experiment({
   checks: [
     quarantinedWithin({ withinMs: seconds(3) }),
     quarantineHolds(),
-    accusesOnlyLiars(),
-    findsLiarsOut(),
+    accusesOnlyByzantine(),
+    detectsByzantineNodes(),
     trueResults(),
     effectsOnce(),
     agreement(),

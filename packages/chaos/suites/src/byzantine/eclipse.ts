@@ -8,7 +8,7 @@ import {
 } from '@qflow/checkers';
 import { at, crash, experiment, partition, register, seconds } from '@qflow/core';
 import {
-  accusesOnlyLiars,
+  accusesOnlyByzantine,
   findsTheOthers,
   knowsWhenAlone,
   ledgerNeedsQuorum,
@@ -16,8 +16,8 @@ import {
   refusesTampered,
 } from '@qflow/plugin';
 
-const [returning, liar] = ['n1', 'n2'];
-const all = { names: [returning, liar, 'n3', 'n4'] };
+const [returning, byzantineNode] = ['n1', 'n2'];
+const all = { names: [returning, byzantineNode, 'n3', 'n4'] };
 
 export const eclipse = experiment({
   name: 'byzantine/eclipse',
@@ -38,7 +38,7 @@ export const eclipse = experiment({
     at(seconds(0.2), partition({ nodes: all, shape: { regions: [1, 1, 2], between: [[0, 2]] } }), {
       lastsMs: seconds(4.3),
     }),
-    at(seconds(0.5), misguide({ nodes: { names: [liar] }, peers: [returning] }), { lastsMs: seconds(6) }),
+    at(seconds(0.5), misguide({ nodes: { names: [byzantineNode] }, peers: [returning] }), { lastsMs: seconds(6) }),
     at(seconds(0.7), crash({ nodes: { names: [returning] } }), { lastsMs: seconds(0.5) }),
   ],
   recovery: { withinMs: seconds(10) },
@@ -47,7 +47,7 @@ export const eclipse = experiment({
     ledgerNeedsQuorum(),
     refusesTampered(),
     findsTheOthers({ withinMs: seconds(2.5) }),
-    accusesOnlyLiars(),
+    accusesOnlyByzantine(),
     linearizable({ budget: { steps: 10e6 } }),
     agreement(),
     consistentVotes(),

@@ -7,7 +7,7 @@ import {
   recovered,
 } from '@qflow/checkers';
 import { at, experiment, register, seconds } from '@qflow/core';
-import { accusesOnlyLiars, findsLiarsOut, lie, quarantinedWithin, quarantineHolds } from '@qflow/plugin';
+import { accusesOnlyByzantine, detectsByzantineNodes, lie, quarantinedWithin, quarantineHolds } from '@qflow/plugin';
 
 /** Of the views, in each of which a third of the others hears one thing, a third another, and a third both. */
 const twoFaced = { equivocate: 0.6 };
@@ -32,8 +32,8 @@ export const equivocation = experiment({
   checks: [
     agreement(),
     consistentVotes(),
-    findsLiarsOut(),
-    accusesOnlyLiars(),
+    detectsByzantineNodes(),
+    accusesOnlyByzantine(),
     quarantinedWithin({ withinMs: seconds(3) }),
     quarantineHolds(),
     // Bounded, so that hundreds of unknown outcomes end in a verdict: undecided, if no other check decides.

@@ -7,7 +7,7 @@ import {
   recovered,
 } from '@qflow/checkers';
 import { at, experiment, register, seconds } from '@qflow/core';
-import { accusesOnlyLiars, lie, refusesTampered } from '@qflow/plugin';
+import { accusesOnlyByzantine, lie, refusesTampered } from '@qflow/plugin';
 
 /** Shares of the messages of a forger. */
 const forgeries = { tamper: 0.25, replay: 0.25, impersonate: 0.1 };
@@ -29,7 +29,7 @@ export const forgedMessages = experiment({
   recovery: { withinMs: seconds(10) },
   checks: [
     refusesTampered(),
-    accusesOnlyLiars(),
+    accusesOnlyByzantine(),
     // Bounded, so that hundreds of unknown outcomes end in a verdict: undecided, if no other check decides.
     linearizable({ budget: { steps: 10e6 } }),
     agreement(),

@@ -7,7 +7,7 @@ import {
   recovered,
 } from '@qflow/checkers';
 import { at, experiment, inTurn, register, seconds, wipe } from '@qflow/core';
-import { accusesOnlyLiars, oldHistory, oneHistory, refusesTampered, replace } from '@qflow/plugin';
+import { accusesOnlyByzantine, oldHistory, oneHistory, refusesTampered, replace } from '@qflow/plugin';
 
 export const historyRewriting = experiment({
   name: 'byzantine/history-rewriting',
@@ -33,7 +33,7 @@ export const historyRewriting = experiment({
   checks: [
     oneHistory(),
     refusesTampered(),
-    accusesOnlyLiars(),
+    accusesOnlyByzantine(),
     linearizable({ budget: { steps: 10e6 } }),
     agreement(),
     consistentVotes(),

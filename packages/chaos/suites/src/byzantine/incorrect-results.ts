@@ -1,10 +1,10 @@
 import { agreement, completedOperations, consistentVotes, exactlyOnce, recovered } from '@qflow/checkers';
 import { at, experiment, seconds } from '@qflow/core';
 import {
-  accusesOnlyLiars,
+  accusesOnlyByzantine,
+  detectsByzantineNodes,
   effectsOnce,
   falseResults,
-  findsLiarsOut,
   flows,
   flowsComplete,
   quarantinedWithin,
@@ -19,7 +19,7 @@ export const incorrectResults = experiment({
   about: 'quorum',
 
   cluster: { nodes: 7 },
-  // As many as seven nodes with their workers carry on two cores: a backlog would say nothing about liars.
+  // As many as seven nodes with their workers carry on two cores: a backlog would say nothing about Byzantine nodes.
   workload: flows({ ratePerSecond: 6, timeoutMs: seconds(5) }),
   baselineMs: seconds(2),
   harmMs: seconds(5.5),
@@ -33,8 +33,8 @@ export const incorrectResults = experiment({
   checks: [
     trueResults(),
     effectsOnce(),
-    findsLiarsOut(),
-    accusesOnlyLiars(),
+    detectsByzantineNodes(),
+    accusesOnlyByzantine(),
     quarantinedWithin({ withinMs: seconds(3) }),
     exactlyOnce(),
     agreement(),

@@ -7,7 +7,7 @@ import {
   recovered,
 } from '@qflow/checkers';
 import { at, experiment, register, seconds } from '@qflow/core';
-import { accusesOnlyLiars, certifiesWithoutStallers, lie, routedAround } from '@qflow/plugin';
+import { accusesOnlyByzantine, certifiesWithoutStallers, lie, routedAround } from '@qflow/plugin';
 import { servesWithinTolerance } from '../checks/serves-within-tolerance.ts';
 
 /** It tells some what it keeps from others, its proposals too, and half of the rest in drips. */
@@ -32,7 +32,7 @@ export const stalling = experiment({
     certifiesWithoutStallers({ quorum: 3 }),
     servesWithinTolerance({ tolerance: 1, withinMs: seconds(3) }),
     routedAround({ fault: 'lie', atLeast: 1 }),
-    accusesOnlyLiars({ isQuiet: true }),
+    accusesOnlyByzantine({ isQuiet: true }),
     agreement(),
     consistentVotes(),
     // Bounded, so that hundreds of unknown outcomes end in a verdict: undecided, if no other check decides.

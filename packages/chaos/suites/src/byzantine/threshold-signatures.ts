@@ -7,7 +7,7 @@ import {
   recovered,
 } from '@qflow/checkers';
 import { at, experiment, pause, register, seconds } from '@qflow/core';
-import { accusesOnlyLiars, certifiedByQuorum, findsLiarsOut, lie } from '@qflow/plugin';
+import { accusesOnlyByzantine, certifiedByQuorum, detectsByzantineNodes, lie } from '@qflow/plugin';
 import { refusesWithoutQuorum } from '../checks/refuses-without-quorum.ts';
 
 /** Of four nodes. */
@@ -32,8 +32,8 @@ export const thresholdSignatures = experiment({
   recovery: { withinMs: seconds(10) },
   checks: [
     certifiedByQuorum({ quorum: 3 }),
-    findsLiarsOut(),
-    accusesOnlyLiars(),
+    detectsByzantineNodes(),
+    accusesOnlyByzantine(),
     refusesWithoutQuorum({ tolerance }),
     agreement(),
     consistentVotes(),

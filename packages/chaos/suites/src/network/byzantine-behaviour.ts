@@ -7,9 +7,9 @@ import {
   recovered,
 } from '@qflow/checkers';
 import { at, experiment, latency, packetLoss, register, seconds } from '@qflow/core';
-import { accusesOnlyLiars, lie, refusesTampered } from '@qflow/plugin';
+import { accusesOnlyByzantine, lie, refusesTampered } from '@qflow/plugin';
 
-/** Shares of the messages of a liar. */
+/** Shares of the messages of a Byzantine node. */
 const lies = { tamper: 0.2, replay: 0.2, reorder: 0.2, withhold: 0.05 };
 
 export const byzantineBehaviour = experiment({
@@ -31,7 +31,7 @@ export const byzantineBehaviour = experiment({
   recovery: { withinMs: seconds(10) },
   checks: [
     refusesTampered(),
-    accusesOnlyLiars(),
+    accusesOnlyByzantine(),
     // Bounded, so that hundreds of unknown outcomes end in a verdict: undecided, if no other check decides.
     linearizable({ budget: { steps: 10e6 } }),
     agreement(),

@@ -10,7 +10,7 @@ import { experiment, partition, register, seconds, when } from '@qflow/core';
 
 const proposer = partition({ nodes: 'leader' });
 const voter = partition({ nodes: { role: 'follower', count: 1 } });
-/** Longer than the patience of the others with the leader, who give the view up, and then hear of it after all. */
+/** Longer than the timeout of the others with the leader, who give the view up, and then hear of it after all. */
 const lastsMs = seconds(1.2);
 
 export const partitionDuringConsensus = experiment({

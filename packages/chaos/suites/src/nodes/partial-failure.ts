@@ -14,7 +14,7 @@ import { degradesAtMost } from '../checks/degrades-at-most.ts';
 const viewTimeoutMs = 400;
 /** Each is far longer than a sync of a sound disk. A node stands still in it, and has several to do for every block. */
 const slowSyncs = { syncMs: [20, 100] } as const;
-/** Stalls longer than the patience with a leader, and short enough that no connection breaks. */
+/** Stalls longer than the timeout for a leader, and short enough that no connection breaks. */
 const stalls = { everyMs: 1_000, stoppedShare: [0.7, 0.9] } as const;
 
 export const partialFailure = experiment({

@@ -81,7 +81,7 @@ export const recoveryTimeAnalysis = experiment({
         crash: { detectMs: 0.75 * viewTimeoutMs, recoverMs: 0.75 * viewTimeoutMs },
         terminate: { detectMs: 0.75 * viewTimeoutMs, recoverMs: 0.75 * viewTimeoutMs, samplesAtLeast: 4 },
         'pause leader': { detectMs: 2 * viewTimeoutMs, recoverMs: 2 * viewTimeoutMs },
-        // Noticed once it is its turn to lead: after the blocks of three others, and their patience with it.
+        // Noticed once it is its turn to lead: after the blocks of three others, and their timeout for it.
         pause: { detectMs: 4 * viewTimeoutMs, recoverMs: 2 * viewTimeoutMs },
       },
     }),

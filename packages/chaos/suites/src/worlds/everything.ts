@@ -15,7 +15,7 @@ import {
 import { at, crash, experiment, partition, pause, seconds, wipe } from '@qflow/core';
 import {
   about,
-  accusesOnlyLiars,
+  accusesOnlyByzantine,
   answersProved,
   approvalsCounted,
   asRead,
@@ -87,7 +87,7 @@ export const anythingAtOnce = experiment({
   steadyState: { successShare: 0.5 },
   baselineMs: seconds(1),
   harmMs: seconds(9),
-  isStorm: true,
+  isSwarm: true,
   survivesOutages: true,
   timeline: [
     at(seconds(0.3), crash(one), { lastsMs: seconds(0.7) }),
@@ -96,7 +96,7 @@ export const anythingAtOnce = experiment({
     at(seconds(6), pause(one), { lastsMs: seconds(0.5) }),
     at(seconds(7.5), crash({ nodes: 'all' }), { lastsMs: seconds(0.3) }),
   ],
-  // Nothing real is harmed, and in a short storm many faults wait for each other.
+  // Nothing real is harmed, and in a short swarm run many faults wait for each other.
   stopConditions: [{ stop: 'deadline', windows: 20 }],
   recovery: { withinMs: seconds(30) },
   // A busy host misses their bounds, and bursts leave connections open.
@@ -155,7 +155,7 @@ export const anythingAtOnce = experiment({
     of('blocks', copiesAsPinned()),
     of('blocks', keepsSoundBlocks()),
     ifAny(takesNoForgery()),
-    ifAny(accusesOnlyLiars({ isQuiet: true })),
+    ifAny(accusesOnlyByzantine({ isQuiet: true })),
     // What a node has of documents and blocks it may still show.
     of('registers', silentWhileFull({ isBusy: false })),
     ifAny(neverUsesDamage()),

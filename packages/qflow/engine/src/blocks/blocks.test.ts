@@ -156,7 +156,7 @@ describe('blocks', () => {
     expect(read(cluster, 0, cid)).toBe('right');
   });
 
-  test.each([0, 1])('come from the other holder where holder %i hears nothing, also with little patience', (deaf) => {
+  test.each([0, 1])('come from the other holder where holder %i hears nothing, also with little timeout', (deaf) => {
     const cluster = new BlockCluster({ settings: { patienceMs: 1_000 } });
     const cid = cluster.keep(0, large);
     const holders = cluster.holders(cid);

@@ -302,7 +302,7 @@ function isSilent(core: BlockCore, fetch: Fetch): boolean {
   return nowMs - lastMs >= silenceOf(core, fetch) || nowMs - asked.sinceMs >= 15 * silentMs;
 }
 
-/** However little patience there is with a client's read, it is enough to ask a second holder. */
+/** However short the timeout of a client's read is, it is enough to ask a second holder. */
 const silenceOf = ({ settings }: BlockCore, { readers }: Fetch): number =>
   readers.length === 0 ? silentMs : Math.min(silentMs, settings.patienceMs / 2);
 

@@ -1,7 +1,7 @@
 import type { Core } from './state.ts';
 
 /**
- * Where executing a block took longer than half of a view's first patience, the next own block has as many requests as
+ * Where executing a block took longer than half of a view's first timeout, the next own block has as many requests as
  * would not have; else twice as many as the last one. Without that a few hundred requests that take long, such as events for
  * which a thousand executions wait, would make one block that no leader ever gets done in time, and the next leader would
  * make the same one.

@@ -84,7 +84,7 @@ describe('faulty nodes', () => {
     ).toBe(true);
   });
 
-  test('a node that is always later than the patience of the others neither stops them nor stays behind', () => {
+  test('a node that is always later than the timeout of the others neither stops them nor stays behind', () => {
     const cluster = new SmallCluster({ nodes: 4 });
     cluster.start();
     for (const peer of [0, 1, 2]) {

@@ -8,7 +8,7 @@ import type { Vote } from './vote.ts';
 import type { BaseRecord, LogRecord } from './vote-log.ts';
 
 /**
- * `view`: patience with the leader. `resend`: what is not final is said again. `block`: the next proposal is due.
+ * `view`: timeout for the leader. `resend`: what is not final is said again. `block`: the next proposal is due.
  * `forward`: no vote has taken this node's requests to its peers.
  */
 export type TimerName = 'view' | 'resend' | 'block' | 'forward';

@@ -21,7 +21,7 @@ export function enterReachedView<State>(core: Core<State>): void {
   core.mayProposeEmpty = false;
   core.changed = true;
   if (core.viewBegan === 'notarized') {
-    shrinkPatience(core, left);
+    shrinkTimeout(core, left);
     // Its block has reached a quorum, so only its link to this node was slow.
     core.silentLeaders.delete(from);
   }
@@ -38,14 +38,14 @@ export function enterReachedView<State>(core: Core<State>): void {
 }
 
 /**
- * Less patience after a view that would have come to its block with half of it and time to spare. Any sooner, most nodes
+ * A shorter timeout after a view that would have come to its block with half of it and time to spare. Any sooner, most nodes
  * of a slow network would again and again give views up that only take their time, and nothing would be final.
  */
-function shrinkPatience<State>(core: Core<State>, left: number): void {
-  const { waited, nowMs, patienceMs, configuration } = core;
+function shrinkTimeout<State>(core: Core<State>, left: number): void {
+  const { waited, nowMs, currentTimeoutMs, configuration } = core;
   const tookMs = waited.view === left ? nowMs - waited.sinceMs : 0;
-  if (tookMs <= patienceMs / 4) {
-    core.patienceMs = Math.max(configuration.timing.viewTimeoutMs, patienceMs / 2);
+  if (tookMs <= currentTimeoutMs / 4) {
+    core.currentTimeoutMs = Math.max(configuration.timing.viewTimeoutMs, currentTimeoutMs / 2);
   }
 }
 

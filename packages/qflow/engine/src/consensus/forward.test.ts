@@ -59,7 +59,7 @@ describe('a node', () => {
     expect(forwarded.map(({ to }) => to).toSorted()).toEqual([1, 2, 3]);
   });
 
-  test('tells all peers within a quarter of their patience where the leader says nothing', () => {
+  test('tells all peers within a quarter of their timeout where the leader says nothing', () => {
     const { cluster, forwarded, leader } = afterThreeAnswers();
     cluster.world.pause(leader);
     cluster.submit(0);

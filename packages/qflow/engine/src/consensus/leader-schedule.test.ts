@@ -73,8 +73,8 @@ describe('the leader schedule', () => {
   test('never suspends more than f, whatever the chain looks like, and always names a leader', () => {
     const gaps = fc.array(fc.tuple(fc.integer({ min: 1, max: 40 }), fc.nat(15)), { maxLength: 60 });
     fc.assert(
-      fc.property(fc.integer({ min: 1, max: 16 }), gaps, fc.nat(15), (validators, steps, liar) => {
-        const quarantined = toleratedFaults(validators) > 0 ? [liar % validators] : [];
+      fc.property(fc.integer({ min: 1, max: 16 }), gaps, fc.nat(15), (validators, steps, byzantineNode) => {
+        const quarantined = toleratedFaults(validators) > 0 ? [byzantineNode % validators] : [];
         let schedule = firstSchedule(validators);
         let view = 0;
         for (const [gap, proposer] of steps) {

@@ -17,8 +17,8 @@ export function onViewTimeout<State>(core: Core<State>): void {
   const leader = leaderOf(core.schedule, core.view);
   const connected = leader === core.configuration.self || core.connected.has(leader);
   if (hasWork(core) && core.rules.givesUp({ connected })) {
-    if (core.rules.patienceGrows) {
-      core.patienceMs = Math.min(core.configuration.timing.greatestViewTimeoutMs, core.patienceMs * 2);
+    if (core.rules.timeoutGrows) {
+      core.currentTimeoutMs = Math.min(core.configuration.timing.greatestViewTimeoutMs, core.currentTimeoutMs * 2);
     }
     core.silentLeaders.add(leader);
     nullify(core, 'timeout');

@@ -9,7 +9,7 @@ import { type Core, type Round, roundOf } from './state.ts';
 import { badMessage } from './trace.ts';
 import type { Vote } from './vote.ts';
 
-/** Votes and proposals further ahead than this are dropped: what a liar can make a node remember stays bounded. */
+/** Votes and proposals further ahead than this are dropped: what a Byzantine node can make a node remember stays bounded. */
 export const greatestViewsAhead = 16;
 
 /** A vote counts only when its voter sent it, so that nobody can spoil another's. */

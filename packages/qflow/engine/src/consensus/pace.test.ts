@@ -2,15 +2,15 @@ import { describe, expect, test } from 'vitest';
 import { SmallCluster } from './testing/small-cluster.ts';
 
 /** So long that whoever waits for it shows. */
-const patient = { blockIntervalMs: 2_000, viewTimeoutMs: 10_000, greatestViewTimeoutMs: 10_000 };
+const longTimeouts = { blockIntervalMs: 2_000, viewTimeoutMs: 10_000, greatestViewTimeoutMs: 10_000 };
 
 describe('a leader', () => {
   test('with nothing under way proposes at once, whenever a lone client asks again', () => {
-    const cluster = new SmallCluster({ nodes: 4, timing: patient }).start();
+    const cluster = new SmallCluster({ nodes: 4, timing: longTimeouts }).start();
     cluster.wait(100);
     const beganMs = cluster.world.clock.monotonicMs();
     expect(cluster.finalizes(20, 0)).toBe(true);
-    expect(cluster.world.clock.monotonicMs() - beganMs).toBeLessThan(patient.blockIntervalMs);
+    expect(cluster.world.clock.monotonicMs() - beganMs).toBeLessThan(longTimeouts.blockIntervalMs);
   });
 
   test('gives clients that ask again at once the time to share a block', () => {
@@ -96,7 +96,7 @@ describe('a write', () => {
   const syncMs = 50;
 
   test('waits for two syncs, one after the other', () => {
-    const cluster = new SmallCluster({ nodes: 4, timing: patient }).start();
+    const cluster = new SmallCluster({ nodes: 4, timing: longTimeouts }).start();
     for (const node of cluster.indices()) {
       cluster.world.disk(node).set({ syncMs });
     }
@@ -110,7 +110,7 @@ describe('a write', () => {
   });
 
   test.each([0, 30])('costs a node two syncs, and the last one three, when its client pauses for %i ms', (pauseMs) => {
-    const cluster = new SmallCluster({ nodes: 4, timing: patient }).start();
+    const cluster = new SmallCluster({ nodes: 4, timing: longTimeouts }).start();
     for (const node of cluster.indices()) {
       cluster.world.disk(node).set({ syncMs: 1 });
     }

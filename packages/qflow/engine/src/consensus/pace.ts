@@ -41,7 +41,7 @@ function dueMs<State>(core: Core<State>, isAgain: boolean): number {
   if (blockIntervalMs === 0) {
     return Number.NEGATIVE_INFINITY;
   }
-  // Well within the others' patience.
+  // Well within the others' timeout.
   const sinceProposal = (ms: number): number => core.proposalTakenMs + Math.min(ms, viewTimeoutMs / 4);
   if (isAgain || core.view > core.head.sealed.header.view + 1) {
     // Two blocks under way take longer than one after the other. Where one is late, the next may bring it on.
@@ -68,12 +68,12 @@ function givesUpOnClientsMs<State>(core: Core<State>): number {
 }
 
 /**
- * What a block takes while all is well, as a measure for waits that only save work; else 0. Under faults a view needs its patience
+ * What a block takes while all is well, as a measure for waits that only save work; else 0. Under faults a view needs its timeout
  * for messages that are sent again, and one late block says nothing of the next.
  */
 export function calmBlockMs<State>(core: Core<State>): number {
   const { validators, timing } = core.configuration;
-  const isCalm = core.connected.size === validators - 1 && core.patienceMs <= timing.viewTimeoutMs;
+  const isCalm = core.connected.size === validators - 1 && core.currentTimeoutMs <= timing.viewTimeoutMs;
   const isWorthIt = core.missedBlocks % missing.every < missing.tries;
   return isCalm && isWorthIt ? Math.min(core.finalAfterMs, core.earlierFinalAfterMs) : 0;
 }

@@ -142,7 +142,7 @@ export interface Core<State> extends CoreParts<State> {
   /** By peer: the view of the last block that it said is final. */
   readonly peerFinalized: number[];
 
-  patienceMs: number;
+  currentTimeoutMs: number;
   /** Since when work has been pending without a break; null while the node is idle. */
   busySinceMs: number | null;
   /** The view whose timer runs. */
@@ -241,7 +241,7 @@ export function createCore<State>(parts: CoreParts<State>): Core<State> {
     observersHeardMs: new Map(),
     busySinceMs: null,
     peerFinalized: Array.from({ length: configuration.validators }, () => 0),
-    patienceMs: configuration.timing.viewTimeoutMs,
+    currentTimeoutMs: configuration.timing.viewTimeoutMs,
     viewTimer: null,
     waited: { view: 0, sinceMs: 0 },
     resendTimer: false,

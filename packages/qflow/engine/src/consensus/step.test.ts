@@ -361,7 +361,7 @@ describe('votes', () => {
   });
 });
 
-describe('patience', () => {
+describe('the view timeout', () => {
   test('is not spent while there is nothing to do', () => {
     const bench = new Bench();
     expect(timersSet(bench.take({ type: 'disconnected', peer: 1 }))).toEqual([]);
@@ -384,16 +384,16 @@ describe('patience', () => {
   test('doubles up to its bound with each view that times out, and shrinks back with each that succeeds', () => {
     const bench = new Bench();
     bench.take({ type: 'submit', request: Uint8Array.of(1) });
-    const patience: number[] = [];
+    const timeoutsMs: number[] = [];
     for (let view = 1; view <= 5; view += 1) {
       bench.take({ type: 'timer', timer: 'view' });
       bench.hear(1, { type: 'certificates', certificates: [bench.certificate('nullify', view)] });
-      patience.push(bench.core.patienceMs);
+      timeoutsMs.push(bench.core.currentTimeoutMs);
     }
-    expect(patience).toEqual([200, 400, 800, 800, 800]);
+    expect(timeoutsMs).toEqual([200, 400, 800, 800, 800]);
     const certificate = bench.certificate('notarize', 6, new Uint8Array(32).fill(1));
     bench.hear(1, { type: 'certificates', certificates: [certificate] });
-    expect(bench.core.patienceMs).toBe(400);
+    expect(bench.core.currentTimeoutMs).toBe(400);
   });
 
   test.each([
@@ -401,11 +401,11 @@ describe('patience', () => {
     [80, 200],
   ])(
     'after a view that took %i ms it is %i ms: half of it has to be enough, with time to spare',
-    (tookMs, patienceMs) => {
+    (tookMs, currentTimeoutMs) => {
       const bench = new Bench();
       bench.take({ type: 'submit', request: Uint8Array.of(1) });
       bench.take({ type: 'timer', timer: 'view' });
-      expect(bench.core.patienceMs).toBe(200);
+      expect(bench.core.currentTimeoutMs).toBe(200);
       bench.hear(1, { type: 'certificates', certificates: [bench.certificate('nullify', 1)] });
       const certificate = bench.certificate('notarize', 2, new Uint8Array(32).fill(1));
       const input = {
@@ -415,7 +415,7 @@ describe('patience', () => {
       } as const;
       step(bench.core, bench.core.nowMs + tookMs, input);
       expect(bench.core.view).toBe(3);
-      expect(bench.core.patienceMs).toBe(patienceMs);
+      expect(bench.core.currentTimeoutMs).toBe(currentTimeoutMs);
     },
   );
 });

@@ -16,7 +16,7 @@ function setViewTimer<State>(core: Core<State>, works: boolean): void {
   if (isDue && core.viewTimer !== core.view) {
     core.viewTimer = core.view;
     core.waited = { view: core.view, sinceMs: core.nowMs };
-    core.effects.push({ type: 'set-timer', timer: 'view', delayMs: core.patienceMs });
+    core.effects.push({ type: 'set-timer', timer: 'view', delayMs: core.currentTimeoutMs });
   } else if (!isDue && core.viewTimer !== null) {
     core.viewTimer = null;
     core.effects.push({ type: 'cancel-timer', timer: 'view' });

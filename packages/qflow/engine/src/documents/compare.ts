@@ -6,7 +6,7 @@ import { type DocumentCore, exchangeWith, replicaOf, rootOf } from './state.ts';
 import type { DocumentTurn } from './turn.ts';
 
 /** After so many turns without an answer the peer is asked from the beginning. Each time it gets twice as many: its link may be slow. */
-const patienceTurns = 6;
+const timeoutTurns = 6;
 const greatestDoublings = 5;
 
 /** A link is up: what each side has is compared at once. */
@@ -47,7 +47,7 @@ export function onRoot(
     turn.setTimer('compare', core.settings.compareMs);
     // One at a time: what one peer gives, the others need not. But one that never gives must not keep the turn.
     const isPulling = [...core.exchanges.values()].some(
-      ({ pull }) => pull !== null && pull.silentTurns <= patienceTurns,
+      ({ pull }) => pull !== null && pull.silentTurns <= timeoutTurns,
     );
     if (exchange.pull === null && !isPulling) {
       exchange.pull = { listedUpTo: '', queue: [], fetching: null, merged: 0, silentTurns: 0 };
@@ -100,7 +100,7 @@ export function onCompare(turn: DocumentTurn): void {
     const exchange = exchangeWith(core, peer);
     if (exchange.pull !== null) {
       exchange.pull.silentTurns += 1;
-      if (exchange.pull.silentTurns > patienceTurns * 2 ** Math.min(exchange.givenUp, greatestDoublings)) {
+      if (exchange.pull.silentTurns > timeoutTurns * 2 ** Math.min(exchange.givenUp, greatestDoublings)) {
         exchange.givenUp += 1;
         exchange.broken = exchange.pull.fetching ?? exchange.broken;
         exchange.pull = null;

@@ -94,7 +94,7 @@ describe('a newcomer takes a seat', () => {
     expect(cluster.traced.filter(({ node, event }) => node === 3 && event === 'seat-lost')).toHaveLength(2);
   });
 
-  test('who knows only later ends than a peer needs keeps still, and is not taken for a liar', () => {
+  test('who knows only later ends than a peer needs keeps still, and is not taken for a Byzantine node', () => {
     const cluster = new SeatedCluster({ seed: 7 }, [3, 0]);
     cluster.crash(2);
     cluster.admit(4, [0, 1, 3]);

@@ -6,7 +6,7 @@ import type { Node } from '../contract.ts';
 import type { LedgerState } from '../ledger/state.ts';
 import { messageName } from '../message-name.ts';
 import { createNode } from '../node.ts';
-import { askAgainMs } from '../patient-writes.ts';
+import { askAgainMs } from '../retried-writes.ts';
 import { type Rules, soundRules, toleratedFaults } from '../rules.ts';
 import type { SetAside } from '../sync/snapshot-store.ts';
 import { beginLog, forgetEpoch, isKept, takesRoom } from './begin.ts';

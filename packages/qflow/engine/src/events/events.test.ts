@@ -313,10 +313,10 @@ describe('the bounds of broadcast', () => {
 /** A node says something else than it means to. */
 function lying(
   lie: (message: BroadcastMessage) => BroadcastMessage,
-  liar = 3,
+  byzantineNode = 3,
 ): (network: Network, self: number) => Network {
   return (network, self) =>
-    self !== liar
+    self !== byzantineNode
       ? network
       : {
           ...network,
@@ -366,7 +366,7 @@ describe('a faulty peer', () => {
       cluster.say(1, `${number}`);
     }
     cluster.wait(100);
-    // Only the liar is left for node 0 to ask.
+    // Only the Byzantine node is left for node 0 to ask.
     cluster.world.crash(2);
     cluster.world.crash(3);
     cluster.heal([0]);

@@ -122,9 +122,9 @@ export type Due =
 export interface Executor extends ExecutorParts {
   readonly faults: number;
   /** What a leg is given before one more executor begins, while legs take no longer than they should. */
-  readonly leastPatienceMs: number;
+  readonly leastTimeoutMs: number;
   /** What it is given now. */
-  patienceMs: number;
+  currentTimeoutMs: number;
   /** What legs take, the faster ones counting for more. */
   usualMs: number;
   readonly resendMs: number;

@@ -189,16 +189,16 @@ describe('an executor', () => {
   });
 
   test('asks for another as soon as two contradict each other, and names the one who does', () => {
-    const [honest, liar, helper] = [new Hand(first), new Hand(second), new Hand(third)];
+    const [honest, byzantineNode, helper] = [new Hand(first), new Hand(second), new Hand(third)];
     for (const step of ['a', 'b', 'c']) {
       honest.finish(done(step));
-      liar.finish(done('lie'));
+      byzantineNode.finish(done('lie'));
     }
-    for (const share of [...honest.shares, ...liar.shares]) {
+    for (const share of [...honest.shares, ...byzantineNode.shares]) {
       helper.hear(share);
     }
     expect(helper.said('step-reassigned')).toMatchObject([{ why: 'disagreement' }]);
-    for (const share of liar.shares) {
+    for (const share of byzantineNode.shares) {
       honest.hear(share);
     }
     expect(honest.said('evidence')).toMatchObject([{ kind: 'results', accused: second }]);
@@ -213,14 +213,14 @@ describe('an executor', () => {
   });
 
   test('accuses before everybody whoever lies once f + 1 have said otherwise, and once', () => {
-    const [honest, liar, helper] = [new Hand(first), new Hand(second), new Hand(third)];
+    const [honest, byzantineNode, helper] = [new Hand(first), new Hand(second), new Hand(third)];
     helper.wait(2_000);
     for (const step of ['a', 'b', 'c']) {
       honest.finish(done(step));
       helper.finish(done(step));
-      liar.finish(done('lie'));
+      byzantineNode.finish(done('lie'));
     }
-    for (const share of [...helper.shares, ...liar.shares, ...liar.shares]) {
+    for (const share of [...helper.shares, ...byzantineNode.shares, ...byzantineNode.shares]) {
       honest.hear(share);
     }
     expect(honest.said('evidence')).toMatchObject([{ kind: 'results', accused: second }]);

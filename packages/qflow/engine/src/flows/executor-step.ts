@@ -17,12 +17,12 @@ import { nextTurnMs, turnOf } from './turn.ts';
 export function createExecutor(parts: ExecutorParts): Executor {
   const { timing, validators } = parts.configuration;
   // A leg takes what its steps take, which nobody knows before: as long as several views, then one more begins.
-  const leastPatienceMs = 4 * timing.viewTimeoutMs;
+  const leastTimeoutMs = 4 * timing.viewTimeoutMs;
   return {
     ...parts,
     faults: toleratedFaults(validators),
-    leastPatienceMs,
-    patienceMs: leastPatienceMs,
+    leastTimeoutMs,
+    currentTimeoutMs: leastTimeoutMs,
     usualMs: 0,
     resendMs: 2 * timing.resendMs,
     nowMs: 0,

@@ -420,7 +420,7 @@ describe('a cluster that runs flows', () => {
   });
 
   test('takes the word of no single executor, and names the one that lies', () => {
-    const cluster = new FlowCluster({ sandbox, liar: 2 });
+    const cluster = new FlowCluster({ sandbox, byzantineNode: 2 });
     const text = flowText(task('a', appending('log', 'a')));
     cluster.start(text);
     const executions = Array.from({ length: 12 }, () => cluster.startAgain('flow', null));

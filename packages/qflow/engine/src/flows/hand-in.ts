@@ -1,8 +1,8 @@
 import type { Executor, Work } from './executor-state.ts';
 
 /**
- * In patiences: how long it takes until the next in line hands in, and until one asks again. A broken node is late by the
- * least patience: with the present one, which grows with late legs, it would bring all flows to a halt.
+ * In timeouts: how long it takes until the next in line hands in, and until one asks again. A broken node is late by the
+ * least timeout: with the present one, which grows with late legs, it would bring all flows to a halt.
  */
 const wait = { next: 1 / 2, again: 1, broken: 1 / 2 } as const;
 
@@ -15,7 +15,7 @@ export function handIn(executor: Executor, work: Work): number {
   if (certified === null) {
     return Number.POSITIVE_INFINITY;
   }
-  const { nowMs, patienceMs, leastPatienceMs, rules, connected, configuration } = executor;
+  const { nowMs, currentTimeoutMs, leastTimeoutMs, rules, connected, configuration } = executor;
   const { key, message, results } = certified.signed;
   const signers = groups.get(key)?.shares;
   const line = order.filter((node) => signers?.has(node) === true);
@@ -27,11 +27,11 @@ export function handIn(executor: Executor, work: Work): number {
   }
   const waitsMs =
     rules.handsIn === 'at-once'
-      ? standing.indexOf(configuration.self) * wait.next * patienceMs
-      : wait.broken * leastPatienceMs;
+      ? standing.indexOf(configuration.self) * wait.next * currentTimeoutMs
+      : wait.broken * leastTimeoutMs;
   let dueMs = certified.atMs + waitsMs;
   if (work.handedInMs !== null) {
-    dueMs = work.handedInMs + wait.again * patienceMs;
+    dueMs = work.handedInMs + wait.again * currentTimeoutMs;
   }
   if (nowMs < dueMs) {
     return dueMs;
@@ -43,5 +43,5 @@ export function handIn(executor: Executor, work: Work): number {
     leg: { kind: 'commit-leg', execution, before, claim, results, proof: certified.proof },
   });
   work.handedInMs = nowMs;
-  return nowMs + wait.again * patienceMs;
+  return nowMs + wait.again * currentTimeoutMs;
 }

@@ -3,7 +3,7 @@ import type { Executor, Work } from './executor-state.ts';
 /** How much of the difference to the last leg is taken over. A few late legs among others in time change next to nothing. */
 const share = { faster: 1 / 4, slower: 1 / 16 } as const;
 
-/** How long a leg may take, in times of what legs take; and in times of the least patience at most. */
+/** How long a leg may take, in times of what legs take; and in times of the least timeout at most. */
 const times = { usual: 3, least: 8 } as const;
 
 /**
@@ -15,11 +15,11 @@ export function noteTimeOf(executor: Executor, { due }: Work): void {
   if (due.kind !== 'run' || due.atMs > executor.nowMs) {
     return;
   }
-  const { leastPatienceMs, nowMs } = executor;
+  const { leastTimeoutMs, nowMs } = executor;
   const differenceMs = nowMs - due.atMs - executor.usualMs;
   executor.usualMs += differenceMs * (differenceMs < 0 ? share.faster : share.slower);
-  executor.patienceMs = Math.min(
-    times.least * leastPatienceMs,
-    Math.max(leastPatienceMs, times.usual * executor.usualMs),
+  executor.currentTimeoutMs = Math.min(
+    times.least * leastTimeoutMs,
+    Math.max(leastTimeoutMs, times.usual * executor.usualMs),
   );
 }

@@ -5,7 +5,7 @@ import type { ExecutionEntry } from './entries.ts';
 import { isOver } from './execution.ts';
 import { type Executor, type Since, setRun, setWork, trace, type Work } from './executor-state.ts';
 import type { Flow } from './flow.ts';
-import { noteTimeOf } from './patience.ts';
+import { noteTimeOf } from './leg-timeout.ts';
 import { countShare } from './share-groups.ts';
 
 /** What is committed is all that counts: whatever was under way from an earlier checkpoint is dropped. */

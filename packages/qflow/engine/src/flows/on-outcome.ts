@@ -3,7 +3,7 @@ import { attest } from './attest.ts';
 import { order } from './begin-leg.ts';
 import { type Executor, type ExecutorInput, setRun, trace, type Work } from './executor-state.ts';
 
-/** After a run that came to nothing, as shares of the least patience. */
+/** After a run that came to nothing, as shares of the least timeout. */
 const pause = { busy: 1 / 8, gaveUp: 4 } as const;
 
 export function onOutcome(
@@ -36,11 +36,11 @@ export function onOutcome(
       break;
     case 'gave-up':
       // The others may still finish it; if nothing comes of it, so may this node, later.
-      work.runAfterMs = executor.nowMs + pause.gaveUp * executor.leastPatienceMs;
+      work.runAfterMs = executor.nowMs + pause.gaveUp * executor.leastTimeoutMs;
       attest(executor, work, 'gave-up', next.results);
       break;
     case 'busy':
-      work.runAfterMs = executor.nowMs + pause.busy * executor.leastPatienceMs;
+      work.runAfterMs = executor.nowMs + pause.busy * executor.leastTimeoutMs;
       trace(executor, 'steps-busy', { execution, step: running?.step ?? '' });
       break;
   }

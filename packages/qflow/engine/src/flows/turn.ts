@@ -51,15 +51,15 @@ export function turnOf(executor: Executor, work: Work): Turn {
 /** When the leg will have had its time once more: then one more is asked. */
 export const nextTurnMs = (executor: Executor, work: Work): number =>
   isLaden(executor)
-    ? executor.nowMs + executor.patienceMs
-    : dueAt(work) + (2 ** (timesOf(executor, work) + 1) - 1) * executor.patienceMs;
+    ? executor.nowMs + executor.currentTimeoutMs
+    : dueAt(work) + (2 ** (timesOf(executor, work) + 1) - 1) * executor.currentTimeoutMs;
 
 /**
  * How often the leg has had its time, each twice as long as the one before: a cluster that is slow because it has too much to
  * do must not do everything twice. A node that is laden itself takes nothing over for being late.
  */
-const timesOf = ({ nowMs, patienceMs }: Executor, work: Work): number =>
-  Math.max(0, Math.floor(Math.log2((nowMs - dueAt(work)) / patienceMs + 1)));
+const timesOf = ({ nowMs, currentTimeoutMs }: Executor, work: Work): number =>
+  Math.max(0, Math.floor(Math.log2((nowMs - dueAt(work)) / currentTimeoutMs + 1)));
 
 /** Runs under way at one node from which on it is no help to others. */
 const ladenRuns = 16;

@@ -9,7 +9,7 @@ import {
 } from '@qflow/ports';
 import { type Codec, decode, encode } from '../codec/codec.ts';
 import { Malformed } from '../codec/malformed.ts';
-import { askAgainMs, missedLinks, PatientWrites } from '../patient-writes.ts';
+import { askAgainMs, missedLinks, RetriedWrites } from '../retried-writes.ts';
 import type { GossipCore, GossipEffect, GossipInput, GossipTimer } from './gossip.ts';
 
 interface Failed {
@@ -62,7 +62,7 @@ export function createGossip<Asked, Record, Message, Answer extends { readonly o
   let unsynced: Uint8Array[] = [];
   let isTakenBack = false;
 
-  const writes = new PatientWrites({
+  const writes = new RetriedWrites({
     clock,
     whenDiskRefuses: 'waits',
     onRefused: ({ code }) => trace.emit('storage-failed', { code, log: logName }),

@@ -63,7 +63,7 @@ class Chain {
   }
 }
 
-test('evidence puts a liar into quarantine, once', () => {
+test('evidence puts a Byzantine node into quarantine, once', () => {
   const chain = new Chain();
 
   expect(chain.do(accuse(5))).toEqual({ kind: 'quarantined', seat: 5, sinceView: 1 });
@@ -72,7 +72,7 @@ test('evidence puts a liar into quarantine, once', () => {
   expect(chain.state.block.happened).toMatchObject([{ event: 'seat-quarantined', value: { seat: 5, view: 1 } }]);
 });
 
-test('two accusations in one block put a liar into quarantine once', () => {
+test('two accusations in one block put a Byzantine node into quarantine once', () => {
   const requests = [accuse(5, 1), accuse(5, 2)].map((operation, sequence) =>
     encodeRequest({ client: 'c', sequence, expiresAfterView: 10, operation }),
   );

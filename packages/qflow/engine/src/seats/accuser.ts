@@ -9,12 +9,12 @@ export interface AccuserParts {
 /** Brings evidence that this node has come by into the ledger. */
 export interface Accuser {
   accuse(evidence: Evidence): void;
-  /** A block is final: what did not come through before is submitted again, since a liar may also flood. */
+  /** A block is final: what did not come through before is submitted again, since a Byzantine node may also flood. */
   onFinalized(): void;
 }
 
 export function createAccuser({ submit }: AccuserParts): Accuser {
-  /** The first of each liar is enough. */
+  /** The first of each Byzantine node is enough. */
   const pending = new Map<NodeIndex, Evidence>();
   const submitAll = (): void => {
     for (const [seat, evidence] of pending) {

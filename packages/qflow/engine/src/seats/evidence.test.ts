@@ -13,7 +13,7 @@ import { accusedBy, convicts, type Evidence, evidenceCodec, type ResultEvidence 
 
 const world = createWorld({ seed: 1, nodes: 4 });
 const nodes = [0, 1, 2, 3].map((node) => withVoters(world.node(node).crypto));
-const [judge, liar, third] = nodes as [Crypto, Crypto, Crypto];
+const [judge, byzantineNode, third] = nodes as [Crypto, Crypto, Crypto];
 const place = { cluster: 'c', epoch: 0, validators: 4 };
 const [a, b, none] = [7, 8, 0].map((byte) => new Uint8Array(32).fill(byte)) as [Uint8Array, Uint8Array, Uint8Array];
 
@@ -27,41 +27,49 @@ const isConvicted = (evidence: Evidence): boolean =>
 
 describe('votes convict', () => {
   test.each<[string, Vote, Vote]>([
-    ['two blocks in one view', vote(liar, 'notarize', a), vote(liar, 'notarize', b)],
-    ['two final blocks in one view', vote(liar, 'finalize', a), vote(liar, 'finalize', b)],
-    ['a view both given up and finalized', vote(liar, 'nullify', none), vote(liar, 'finalize', a)],
+    ['two blocks in one view', vote(byzantineNode, 'notarize', a), vote(byzantineNode, 'notarize', b)],
+    ['two final blocks in one view', vote(byzantineNode, 'finalize', a), vote(byzantineNode, 'finalize', b)],
+    ['a view both given up and finalized', vote(byzantineNode, 'nullify', none), vote(byzantineNode, 'finalize', a)],
   ])('whoever signed %s', (_, one, other) => {
     expect(isConvicted(votes(one, other))).toBe(true);
     expect(accusedBy(votes(one, other))).toBe(1);
   });
 
   test.each<[string, Vote, Vote]>([
-    ['the same vote twice', vote(liar, 'notarize', a), vote(liar, 'notarize', a)],
-    ['votes of two views', vote(liar, 'notarize', a), vote(liar, 'notarize', b, { view: 4 })],
-    ['votes of two validators', vote(liar, 'notarize', a), vote(third, 'notarize', b)],
-    ['a view given up after a vote for its block', vote(liar, 'notarize', a), vote(liar, 'nullify', none)],
-    ['a block that is notarized, and made final', vote(liar, 'notarize', a), vote(liar, 'finalize', a)],
-    ['a vote of another epoch', vote(liar, 'notarize', a), vote(liar, 'notarize', b, { epoch: 1 })],
+    ['the same vote twice', vote(byzantineNode, 'notarize', a), vote(byzantineNode, 'notarize', a)],
+    ['votes of two views', vote(byzantineNode, 'notarize', a), vote(byzantineNode, 'notarize', b, { view: 4 })],
+    ['votes of two validators', vote(byzantineNode, 'notarize', a), vote(third, 'notarize', b)],
+    [
+      'a view given up after a vote for its block',
+      vote(byzantineNode, 'notarize', a),
+      vote(byzantineNode, 'nullify', none),
+    ],
+    [
+      'a block that is notarized, and made final',
+      vote(byzantineNode, 'notarize', a),
+      vote(byzantineNode, 'finalize', a),
+    ],
+    ['a vote of another epoch', vote(byzantineNode, 'notarize', a), vote(byzantineNode, 'notarize', b, { epoch: 1 })],
     [
       'a vote that somebody else signed',
-      vote(liar, 'notarize', a),
+      vote(byzantineNode, 'notarize', a),
       { ...vote(third, 'notarize', b), share: { ...vote(third, 'notarize', b).share, index: 1 } },
     ],
     [
       'a share of a dealt key, which others can work out',
-      vote(liar, 'notarize', a),
-      vote(liar, 'notarize', b, { asVoter: false }),
+      vote(byzantineNode, 'notarize', a),
+      vote(byzantineNode, 'notarize', b, { asVoter: false }),
     ],
   ])('nobody of %s', (_, one, other) => {
     expect(isConvicted(votes(one, other))).toBe(false);
   });
 
   test('nobody of a share in the place of the voter’s own signature', () => {
-    const dealt = vote(liar, 'notarize', b, { asVoter: false });
+    const dealt = vote(byzantineNode, 'notarize', b, { asVoter: false });
     // Empty, and then the share: how a certificate joins votes by shares to others.
     const signature = Uint8Array.of(0, dealt.share.signature.length, ...dealt.share.signature);
     const disguised: Vote = { ...dealt, signedBy: 'voters', share: { index: 1, signature } };
-    expect(isConvicted(votes(vote(liar, 'notarize', a), disguised))).toBe(false);
+    expect(isConvicted(votes(vote(byzantineNode, 'notarize', a), disguised))).toBe(false);
   });
 });
 
@@ -94,7 +102,7 @@ describe('results convict', () => {
     ...leg,
     results,
     proof,
-    ...share(liar, said),
+    ...share(byzantineNode, said),
     ...changes,
   });
 

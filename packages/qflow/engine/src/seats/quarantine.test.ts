@@ -13,7 +13,7 @@ import { createNode } from '../node.ts';
 import { type Rules, soundRules } from '../rules.ts';
 import { approve } from './approval.ts';
 
-const liar = 3;
+const byzantineNode = 3;
 const place = { cluster: 'seats', epoch: 1 };
 
 /** Four validators, the last of which voted for two blocks in one view. */
@@ -31,7 +31,7 @@ class Convicted {
       return createNode(ports, configuration(self), rules);
     });
     this.run(100);
-    const { crypto, network } = this.world.node(liar);
+    const { crypto, network } = this.world.node(byzantineNode);
     for (const byte of [1, 2]) {
       const said = { kind: 'notarize', view: 2, digest: new Uint8Array(32).fill(byte) } as const;
       const vote = { ...said, ...signVote(crypto, statementBytes(place, said), 'notarize', false) };
@@ -63,7 +63,7 @@ class Convicted {
 
   release(): void {
     const since = this.said('seat-quarantined')[0]?.value as { readonly view: number };
-    const change = { kind: 'release', seat: liar, sinceView: since.view } as const;
+    const change = { kind: 'release', seat: byzantineNode, sinceView: since.view } as const;
     for (const seat of [0, 1, 2]) {
       this.ask({ kind: 'approve', ...approve(this.world.node(seat).crypto, place, change) });
     }
@@ -105,20 +105,20 @@ describe('a seat in quarantine', () => {
   test('votes on, so that another may be down', () => {
     cluster.world.crash(1);
     cluster.write(5);
-    expect(cluster.said('vote').some(({ node }) => node === liar)).toBe(true);
+    expect(cluster.said('vote').some(({ node }) => node === byzantineNode)).toBe(true);
   });
 
   test('is not heard about documents, and hears nothing of them', () => {
     expect(cluster.passesOn(0, 1)).toBe(true);
-    expect(cluster.passesOn(liar, 0)).toBe(false);
-    expect(cluster.passesOn(0, liar)).toBe(false);
+    expect(cluster.passesOn(byzantineNode, 0)).toBe(false);
+    expect(cluster.passesOn(0, byzantineNode)).toBe(false);
   });
 
   test('is back in all of it when n − f seats have released it', () => {
-    expect(cluster.passesOn(liar, 0)).toBe(false);
+    expect(cluster.passesOn(byzantineNode, 0)).toBe(false);
     cluster.release();
     expect(cluster.said('seat-released')).toHaveLength(4);
-    expect(cluster.passesOn(liar, 0)).toBe(true);
+    expect(cluster.passesOn(byzantineNode, 0)).toBe(true);
     cluster.events.length = 0;
     cluster.write(12);
     expect(proposers()).toEqual(new Set([0, 1, 2, 3]));
@@ -128,7 +128,7 @@ describe('a seat in quarantine', () => {
 test('a seat loses nothing where evidence has no effect: a broken rule shows', () => {
   const cluster = new Convicted({ ...soundRules, ledger: { ...soundRules.ledger, actsOnEvidence: false } });
   expect(cluster.said('seat-quarantined')).toHaveLength(4);
-  expect(cluster.passesOn(liar, 0)).toBe(true);
+  expect(cluster.passesOn(byzantineNode, 0)).toBe(true);
   cluster.write(12);
-  expect(cluster.said('proposed').some(({ node }) => node === liar)).toBe(true);
+  expect(cluster.said('proposed').some(({ node }) => node === byzantineNode)).toBe(true);
 });

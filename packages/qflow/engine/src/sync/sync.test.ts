@@ -212,7 +212,7 @@ describe('a peer that lies about its snapshot', () => {
         seed,
         wrap: (index, ports) => (index === 1 ? lyingPeer(ports, lie) : ports),
       });
-      // The liar is the first that is asked, whoever else could be.
+      // The Byzantine node is the first that is asked, whoever else could be.
       cluster.restart(3);
       expect(cluster.until(hasSynced(cluster), 60_000), `seed ${seed}`).toBe(true);
       isWhole(cluster);

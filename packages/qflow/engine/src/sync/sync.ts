@@ -13,7 +13,7 @@ import { type Asked, type SyncTarget, targetOf } from './syncing.ts';
 import { flawOf } from './verify-manifest.ts';
 
 /** Resend ticks after which a question counts as lost. */
-const patienceTicks = 3;
+const timeoutTicks = 3;
 /**
  * So often a peer is asked for a manifest: it may have offered what does not exist, and another offer is worth more than its
  * answer. For pieces it is asked again and again, as what it leaves out the others are asked for, too.
@@ -217,7 +217,7 @@ export function onSyncTick<State>(core: Core<State>): void {
   const { target } = core.sync;
   for (const [peer, asked] of target?.asked ?? []) {
     asked.ticks += 1;
-    if (target !== null && asked.ticks >= patienceTicks) {
+    if (target !== null && asked.ticks >= timeoutTicks) {
       target.asked.delete(peer);
       if (asked.what === 'manifest') {
         const misses = (target.misses.get(peer) ?? 0) + 1;

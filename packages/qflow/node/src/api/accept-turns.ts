@@ -1,6 +1,6 @@
 import type { Network, NetworkListener } from '@qflow/ports';
 
-/** Far below the patience of a view, whatever the last messages took. */
+/** Far below the timeout of a view, whatever the last messages took. */
 const greatestHoldMs = 50;
 
 /** A burst of new clients is accepted sooner. A queue that stands for longer only grows. */

@@ -6,7 +6,7 @@ import type { Shares } from './pressure.ts';
 
 /** With less left than a node needs for its next snapshots, a disk is full, however little is on it. */
 const leastDiskBytes = 64 * 2 ** 20;
-/** An event loop that is so late cannot answer a leader within its patience. */
+/** An event loop that is so late cannot answer a leader within its timeout. */
 const latestMs = 250;
 /** Descriptors and disks fill slowly, and take longer to look at. */
 const slowlyEvery = 10;

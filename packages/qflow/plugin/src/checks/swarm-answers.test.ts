@@ -87,7 +87,7 @@ test.each([
 test.each([
   [7, 'pass'],
   [10_007, 'fail'],
-])('a certificate of view %i, where a liar made one up for 10,007: %s', (view, verdict) => {
+])('a certificate of view %i, where a Byzantine node made one up for 10,007: %s', (view, verdict) => {
   const claims = { kind: 'finalize', view: 10_007, digest: 'ab' };
   const history = historyAt([0, said('n1', 'lied', { claims })], [1, said('n2', 'certificate', { ...claims, view })]);
 

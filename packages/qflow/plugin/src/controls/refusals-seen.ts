@@ -12,7 +12,7 @@ interface Said {
 /** Who lied when, and who refused whose messages, as the events of the nodes tell. */
 export interface RefusalsSeen {
   note(said: Said): void;
-  /** From this moment on what the node says is a liar's, until it has relented. */
+  /** From this moment on what the node says is a Byzantine node's, until it has relented. */
   lied(node: ClusterNode, atNs: number): void;
   relented(node: ClusterNode, atNs: number): void;
   isHonest(node: string, atNs: number): boolean;

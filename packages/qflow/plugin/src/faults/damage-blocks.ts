@@ -9,7 +9,7 @@ import { qflowExtension } from '../extension.ts';
 export const damageBlocksSchema = faultSchema('damage-blocks', { amidOthers: z.boolean().optional() });
 
 export interface DamageBlocksOptions extends FaultOptions {
-  /** For storms. A node without blocks is only killed. The heal waits for no repair, since other harm may prevent that. */
+  /** For swarm runs. A node without blocks is only killed. The heal waits for no repair, since other harm may prevent that. */
   readonly amidOthers?: boolean | undefined;
 }
 

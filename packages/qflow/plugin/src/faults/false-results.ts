@@ -20,7 +20,7 @@ export interface FalseResultsOptions extends FaultOptions {
  * Makes several nodes give the same false results of steps.
  *
  * Nodes under `lie` lie each for itself. They are
- * found out, and made honest again, as other liars are.
+ * found out, and made honest again, as other Byzantine nodes are.
  */
 export function falseResults(options: FalseResultsOptions): Fault {
   const checked = falseResultsSchema.parse({ kind: 'false-results', ...options });

@@ -40,7 +40,7 @@ export const lieSchema = faultSchema('lie', { ...fields, ...intensityField }).re
 );
 
 export interface LieOptions extends FaultOptions {
-  /** Shares of the messages of a liar, at intensity 0.5; see `liesSchema`. */
+  /** Shares of the messages of a Byzantine node, at intensity 0.5; see `liesSchema`. */
   readonly tamper?: number | undefined;
   readonly replay?: number | undefined;
   readonly reorder?: number | undefined;
@@ -56,7 +56,7 @@ export interface LieOptions extends FaultOptions {
 
 const shares = ['tamper', 'replay', 'reorder', 'withhold', 'equivocate', 'spoil', 'garble', 'impersonate'] as const;
 const POLL_MS = 50;
-/** How long the others may take to notice something of each liar. */
+/** How long the others may take to notice something of each Byzantine node. */
 const NOTICED_WITHIN_MS = 5_000;
 
 /**

@@ -15,18 +15,18 @@ const ofSickNode: readonly FaultData[] = [
   { kind: 'latency', delayMs: 700, jitterMs: 300 },
 ];
 
-/** Shares of all sieges. In the others one node is sick. */
-const LIARS = 0.45;
+/** Shares of all permanent-fault runs. In the others one node is sick. */
+const BYZANTINE_NODES = 0.45;
 const SLOW_LINKS = 0.15;
 
 export function drawLasting(random: Random): PermanentFault {
   const sort = random.unit();
-  if (sort < LIARS) {
+  if (sort < BYZANTINE_NODES) {
     const [garble, withhold] = [random.between(30, 70) / 100, random.between(0, 30) / 100];
-    // The liar may hold one of only two copies, so no other node may lose its disk.
+    // The Byzantine node may hold one of only two copies, so no other node may lose its disk.
     return { fault: { kind: 'lie', garble, withhold, isObstinate: true }, setbacks: absences };
   }
-  if (sort < LIARS + SLOW_LINKS) {
+  if (sort < BYZANTINE_NODES + SLOW_LINKS) {
     const fault = { kind: 'latency', nodes: 'all', delayMs: random.between(100, 350), jitterMs: 50 };
     return { fault, setbacks: [...absences, ...losses] };
   }

@@ -1,14 +1,14 @@
 import type { FaultGenerator } from '@qflow/core';
 import type { Random } from '@qflow/ports';
 
-/** Hardly anything of it can be proved, so that the others go on asking the liar. */
+/** Hardly anything of it can be proved, so that the others go on asking the Byzantine node. */
 export const garbling: FaultGenerator = (random) => ({
   kind: 'lie',
   garble: rounded(0.1 + 0.9 * random.unit()),
   withhold: rounded(random.unit() ** 4),
 });
 
-/** What may come in a storm. */
+/** What may come in a swarm run. */
 export const ofOne: readonly FaultGenerator[] = [
   () => ({ kind: 'crash' }),
   () => ({ kind: 'restart' }),
@@ -48,7 +48,7 @@ export const ofAll: readonly FaultGenerator[] = [
   (random) => ({ kind: 'message-fault', what: 'duplication', share: rounded(random.unit()) }),
   (random) => ({ kind: 'message-fault', what: 'reordering', share: rounded(random.unit()), byMs: 150 }),
   (random) => ({ kind: 'latency', delayMs: random.between(10, 150), jitterMs: 50 }),
-  // Longer than most systems are patient with who leads them: what one proposes comes when the others have given it up.
+  // Longer than most systems' timeout for their leader: what one proposes comes when the others have given it up.
   (random) => ({ kind: 'latency', delayMs: random.between(200, 600), jitterMs: 200 }),
 ];
 

@@ -3,7 +3,7 @@ import type { ClusterNode, HookContext, PlannedOperation } from '@qflow/core';
 import { type At, end, historyAt, invoke, phase, said } from '@qflow/testkit';
 import { expect, test } from 'vitest';
 import { holdsOut } from '../checks/liveness/holds-out.ts';
-import { holdOut } from './siege.ts';
+import { holdOut } from './permanent-fault.ts';
 
 /** Both nodes make a block final each second until `busyMs`, and n2 refuses reads until `refusesMs`. */
 async function judged({ busyMs, refusesMs }: { busyMs: number; refusesMs: number }) {

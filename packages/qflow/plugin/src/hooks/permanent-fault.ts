@@ -10,7 +10,7 @@ const IDLE_MS = 5_000;
 const FOR_GOOD_MS = 60_000;
 
 /**
- * The end of a siege: only its lasting faults are in force, and the healthy nodes get time to catch up. Then it writes down how far each
+ * The end of a permanent-fault run: only its lasting faults are in force, and the healthy nodes get time to catch up. Then it writes down how far each
  * is, as node events `besieged`, and reads everything through each of them.
  */
 export async function holdOut(run: HookContext): Promise<void> {

@@ -20,7 +20,7 @@ test('asks for both in proportion to their rates, and reads no log', () => {
   expect([...keys].sort()).toEqual(['r1', 'r2']);
 });
 
-test('falls due as often as the two together, and waits as long as the more patient one', () => {
+test('falls due as often as the two together, and waits as long as the one with the longer timeout', () => {
   const workload = mixed({
     register: { ratePerSecond: 30, timeoutMs: 500 },
     flows: { ratePerSecond: 10, timeoutMs: 900 },

@@ -58,7 +58,7 @@ interface ClientOptions extends NamingOptions {
  * The next node is asked when one kept silent for this share of the operation's time; it may answer still. Not sooner:
  * asking twice loads a system that is slow already.
  */
-const patienceShare = 0.5;
+const timeoutShare = 0.5;
 /**
  * Between rounds in which every node refused: longer each time up to the last, since a cluster that serves nobody yet is not
  * helped by being asked.
@@ -220,7 +220,7 @@ function askAround(
         isPassedOn = true;
         ask(asking + 1);
       };
-      const impatience = later(withinMs * patienceShare, () => {
+      const cancelTimeout = later(withinMs * timeoutShare, () => {
         if (!retries.isTight()) passOn();
       });
       void wire.ask(node, request, giving).then((reply) => {
@@ -232,7 +232,7 @@ function askAround(
         if (outcome !== null) {
           end(outcome);
         } else if (!isPassedOn) {
-          impatience();
+          cancelTimeout();
           if (reply.kind === 'refused' && (reply.code === 'overloaded' || reply.code === DISK_FULL)) {
             askLater(passOn);
           } else if ((asking + 1) % wire.nodes === 0) {

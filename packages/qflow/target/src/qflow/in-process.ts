@@ -55,7 +55,7 @@ import {
 /** Virtual time costs nothing, and each block in it does: requests that come one after the other share one. */
 const simulatedRestMs = 30;
 
-/** Longer than any client waits for its pin, and shorter than a storm stands idle in the end. */
+/** Longer than any client waits for its pin, and shorter than a swarm run stands idle in the end. */
 const unpinnedMs = 120_000;
 
 /** Links of the simulated world need no address. */

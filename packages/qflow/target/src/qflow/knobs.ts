@@ -1,4 +1,4 @@
-/** The least and the greatest value of each setting. Storms draw between them on a logarithmic scale. */
+/** The least and the greatest value of each setting. Swarm runs draw between them on a logarithmic scale. */
 const ranges = {
   viewTimeoutMs: [30, 400],
   resendMs: [40, 600],

@@ -12,8 +12,14 @@ test.each([
   'one node lies, the others refuse it and blame nobody else, and no lying port is left (%s)',
   async (name, environment) => {
     const { cluster, healing, history, end } = await clusterToHarm(environment);
-    const liar = cluster.nodes[2]!;
-    const fault = lie({ nodes: { names: [liar.name] }, tamper: 0.5, replay: 0.2, reorder: 0.2, withhold: 0.1 });
+    const byzantineNode = cluster.nodes[2]!;
+    const fault = lie({
+      nodes: { names: [byzantineNode.name] },
+      tamper: 0.5,
+      replay: 0.2,
+      reorder: 0.2,
+      withhold: 0.1,
+    });
     try {
       const client = cluster.client(cluster.nodes[0]!);
       let writes = 0;
@@ -22,15 +28,15 @@ test.each([
           type: 'ok',
         });
       await write();
-      const captured = await fault.inject(cluster, [liar], healing);
+      const captured = await fault.inject(cluster, [byzantineNode], healing);
       expect(await cluster.residue()).toMatchObject([{ kind: 'byzantine.lie' }]);
       for (let count = 0; count < 10; count += 1) await write();
 
-      const proof = await fault.prove(cluster, [liar], captured);
+      const proof = await fault.prove(cluster, [byzantineNode], captured);
       expect(proof).toMatchObject({ proved: true });
-      expect(await fault.proveHealed!(cluster, [liar], captured)).toMatchObject({ proved: false });
+      expect(await fault.proveHealed!(cluster, [byzantineNode], captured)).toMatchObject({ proved: false });
       await healing.now();
-      expect(await fault.proveHealed!(cluster, [liar], captured)).toMatchObject({ proved: true });
+      expect(await fault.proveHealed!(cluster, [byzantineNode], captured)).toMatchObject({ proved: true });
       expect(await cluster.residue()).toEqual([]);
       await write();
     } finally {
@@ -40,9 +46,9 @@ test.each([
     const events = history.frozen().events.filter(isNodeEvent);
     const field = ({ value }: NodeEvent, of: string) => (value as Readonly<Record<string, unknown>>)[of];
     const refused = events.filter(({ event, honest }) => event === 'bad-message' && honest);
-    expect([...new Set(refused.map((event) => field(event, 'from')))]).toEqual([liar.index]);
+    expect([...new Set(refused.map((event) => field(event, 'from')))]).toEqual([byzantineNode.index]);
     const lied = events.filter(({ event }) => event === 'lied');
-    expect(lied.every(({ node, honest }) => node === liar.name && !honest)).toBe(true);
+    expect(lied.every(({ node, honest }) => node === byzantineNode.name && !honest)).toBe(true);
     const shown = lied.filter((event) => field(event, 'shows') === 'on-receipt');
     const names = new Set(refused.map((event) => `${event.node} ${field(event, 'message')}`));
     const missed = shown.filter(
@@ -64,13 +70,13 @@ test.each([
   async (_, environment) => {
     const { cluster, healing, history, end } = await clusterToHarm(environment);
     const [{ leader }] = (await cluster.observe(10_000)) as [Observation];
-    const liar = cluster.nodes.find(({ name }) => name === leader)!;
-    const asked = cluster.nodes.find((node) => node !== liar)!;
+    const byzantineNode = cluster.nodes.find(({ name }) => name === leader)!;
+    const asked = cluster.nodes.find((node) => node !== byzantineNode)!;
     const client = cluster.client(asked);
     const heardOf = (what: string): boolean =>
       history.soFar().events.some((one) => isNodeEvent(one) && one.node === asked.name && one.event === what);
     try {
-      await lie({ nodes: { names: [liar.name] }, equivocate: 1 }).inject(cluster, [liar], healing);
+      await lie({ nodes: { names: [byzantineNode.name] }, equivocate: 1 }).inject(cluster, [byzantineNode], healing);
       for (let writes = 0; !heardOf('seat-quarantined'); writes += 1) {
         await client.apply({ f: 'write', key: 'a', value: `${writes}` }, 10_000);
       }

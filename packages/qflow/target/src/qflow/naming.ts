@@ -9,7 +9,7 @@ export interface NamingOptions {
   readonly signs?: { readonly signer: ClientSigner; readonly place: Place };
   readonly latest: { readonly view: number };
   /**
-   * How many views its nodes let a request wait, where that is little. Such a client also tries their patience: some of its requests
+   * How many views its nodes let a request wait, where that is little. Such a client also tests their limits: some of its requests
    * expire at once, and some of its writes have a name that is used up.
    */
   readonly expiryViews?: number | undefined;

@@ -4,7 +4,7 @@ import type { AnswerCheck } from './answer-check.ts';
 import type { Reply, Wire } from './wire.ts';
 
 /** After so long without an answer it asks the same node again, and then after twice as long each time. */
-const firstPatienceMs = 300;
+const firstTimeoutMs = 300;
 
 const changes: ReadonlySet<Request['operation']['kind']> = new Set([
   'write',
@@ -31,16 +31,16 @@ export function believing(wire: Wire): Wire {
         let askings = 0;
         let cancel = (): void => undefined;
         giving.signal.addEventListener('abort', () => cancel());
-        const ask = async (patienceMs: number): Promise<void> => {
+        const ask = async (timeoutMs: number): Promise<void> => {
           const asking = ++askings;
-          cancel = wire.after(patienceMs, () => void ask(2 * patienceMs));
+          cancel = wire.after(timeoutMs, () => void ask(2 * timeoutMs));
           const reply = await wire.ask(node, request, giving);
           // The node may still take a later asking.
           if (reply.kind === 'refused' && asking < askings) return;
           cancel();
           resolve(reply.kind === 'refused' && nodesAsked === 1 ? { ...reply, forGood: true } : reply);
         };
-        void ask(firstPatienceMs);
+        void ask(firstTimeoutMs);
       });
     },
   };

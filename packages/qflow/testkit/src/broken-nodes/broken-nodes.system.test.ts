@@ -33,7 +33,7 @@ const shownByExperiments = [
   'waits-for-time-out',
   'replays-after-restart',
   'carries-out-twice',
-  'patience-never-grows',
+  'timeout-never-grows',
   'certificates-checked-late',
   'believes-the-name',
   'evidence-without-effect',

@@ -115,9 +115,9 @@ export const brokenNodes: readonly BrokenNode[] = [
       },
     },
   ),
-  broken('patience-never-grows', 'Gives every leader the same fixed time, however slow the network is.', {
+  broken('timeout-never-grows', 'Gives every leader the same fixed time, however slow the network is.', {
     consensus: {
-      patienceGrows: false,
+      timeoutGrows: false,
     },
   }),
   broken('believes-the-name', 'Counts a vote for the validator that it names, whoever sent it.', {

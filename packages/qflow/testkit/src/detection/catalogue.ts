@@ -146,7 +146,7 @@ export const detections: readonly Detection[] = [
   },
   {
     experiment: 'network/latency-spikes',
-    brokenNode: 'patience-never-grows',
+    brokenNode: 'timeout-never-grows',
     by: ['patience-grows', 'serves-within-tolerance'],
     leastShare: 0.75,
   },

@@ -1,4 +1,4 @@
-/** What a bug did to a storm. `worse`: the storm passed no more, and did not fail either. */
+/** What a bug did to a swarm run. `worse`: the swarm run passed no more, and did not fail either. */
 export type Effect =
   | { readonly kind: 'unreached' | 'none' | 'changed' | 'worse' }
   | { readonly kind: 'found'; readonly reason: string };
@@ -16,7 +16,7 @@ export interface Find {
   readonly reason: string;
 }
 
-/** Counts of storms, each a part of the one before. They end with the first storm that found the bug. */
+/** Counts of swarm runs, each a part of the one before. They end with the first swarm run that found the bug. */
 export interface Standing {
   tried: number;
   reached: number;

@@ -1,6 +1,6 @@
 import type { UnplannedBug } from './bug.ts';
 
-/** Taken from published reports, before there were storms. */
+/** Taken from published reports, before there were swarm runs. */
 export const firstSet: readonly UnplannedBug[] = [
   {
     name: 'compacted-views-forgotten',
@@ -106,8 +106,8 @@ export const firstSet: readonly UnplannedBug[] = [
     like: 'https://github.com/Conflux-Chain/conflux-rust/issues/1532',
     file: 'sync/sync.ts',
     change: [
-      'if (target !== null && asked.ticks >= patienceTicks) {',
-      "if (target !== null && asked.ticks >= patienceTicks && asked.what !== 'manifest') {",
+      'if (target !== null && asked.ticks >= timeoutTicks) {',
+      "if (target !== null && asked.ticks >= timeoutTicks && asked.what !== 'manifest') {",
     ],
   },
   {
@@ -117,8 +117,8 @@ export const firstSet: readonly UnplannedBug[] = [
     like: 'https://github.com/crypto-org-chain/cronos/issues/944',
     file: 'sync/sync.ts',
     change: [
-      'if (target !== null && asked.ticks >= patienceTicks) {',
-      "if (target !== null && asked.ticks >= patienceTicks && asked.what === 'manifest') {",
+      'if (target !== null && asked.ticks >= timeoutTicks) {',
+      "if (target !== null && asked.ticks >= timeoutTicks && asked.what === 'manifest') {",
     ],
   },
   {
@@ -234,7 +234,7 @@ export const firstSet: readonly UnplannedBug[] = [
     part: 'disk',
     what: 'What the disk refused once is left out, and all that comes after it is written.',
     like: 'https://github.com/cockroachdb/cockroach/pull/37216',
-    file: 'patient-writes.ts',
+    file: 'retried-writes.ts',
     change: [
       'this.#parts.onRefused(refused.failure);\n    this.#later(writes.slice(refused.place), then);',
       'this.#parts.onRefused(refused.failure);\n    this.#later(writes.slice(refused.place + 1), then);',
@@ -245,7 +245,7 @@ export const firstSet: readonly UnplannedBug[] = [
     part: 'disk',
     what: 'A node whose disk is full takes the first write of a step as done.',
     like: 'https://github.com/cockroachdb/cockroach/issues/32631',
-    file: 'patient-writes.ts',
+    file: 'retried-writes.ts',
     change: ["if (this.#parts.whenDiskRefuses === 'waits') {", 'if (place > 0) {'],
   },
   {
@@ -269,7 +269,7 @@ export const firstSet: readonly UnplannedBug[] = [
     part: 'links',
     what: 'What became of links while a node stood still is never found out.',
     like: 'https://github.com/zeromq/czmq/pull/2103',
-    file: 'patient-writes.ts',
+    file: 'retried-writes.ts',
     change: ['const gone = [...known].filter((peer) => !linked.has(peer));', 'const gone: NodeIndex[] = [];'],
   },
   {

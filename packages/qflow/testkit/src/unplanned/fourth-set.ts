@@ -19,12 +19,12 @@ export const fourthSet: readonly UnplannedBug[] = [
     change: ['if (blocks.length > 0 && bytes > blocksMessageBytes) {', 'if (bytes > blocksMessageBytes) {'],
   },
   {
-    name: 'patience-shrinks-at-once',
+    name: 'timeout-shrinks-at-once',
     part: 'consensus',
     what: 'On a slow network the grown timeout is taken back every view, so nothing becomes final.',
     like: 'https://github.com/nimiq/core-rs-albatross/issues/53',
     file: 'consensus/enter-view.ts',
-    change: ['if (tookMs <= patienceMs / 4) {', 'if (tookMs <= patienceMs) {'],
+    change: ['if (tookMs <= currentTimeoutMs / 4) {', 'if (tookMs <= currentTimeoutMs) {'],
   },
   {
     name: 'proposed-requests-not-checked',
@@ -83,7 +83,7 @@ export const fourthSet: readonly UnplannedBug[] = [
   {
     name: 'votes-of-two-views-convict',
     part: 'seats',
-    what: 'Two honest votes from different views count as evidence, so a liar gets an honest validator quarantined.',
+    what: 'Two honest votes from different views count as evidence, so a Byzantine node gets an honest validator quarantined.',
     like: 'https://github.com/turinginc/credo-core-node/issues/223',
     file: 'seats/evidence.ts',
     change: [

@@ -1,4 +1,4 @@
-// Group testing (Dorfman, 1943): most bugs change nothing in most storms, so one run can clear many of them.
+// Group testing (Dorfman, 1943): most bugs change nothing in most swarm runs, so one run can clear many of them.
 
 export interface Suspect {
   readonly name: string;

@@ -6,11 +6,11 @@ import { Kept } from './kept.ts';
 import { isFailure, type Outcome } from './outcome.ts';
 import { plant } from './plant.ts';
 import { onAllCores } from './program.ts';
-import { type Storm, tryInStorm } from './storm.ts';
+import { type Swarm, tryInSwarm } from './swarm.ts';
 import { inWords, tableOf } from './table.ts';
 
 // How many of the bugs that no experiment was made for are found: `node packages/qflow/testkit/dist/unplanned/main.js [RUNS] [NAME...]`.
-// Each bug is tried in the same storms. Outcomes are kept beside the program.
+// Each bug is tried in the same swarm runs. Outcomes are kept beside the program.
 
 const [, , asked = '300', ...names] = process.argv;
 const runs = countIn(asked, 'runs');
@@ -24,7 +24,7 @@ const kept = new Kept<Effect>(`${path}.effects`, madeFrom);
 const seeds = Array.from({ length: runs }, (_, run) => 1 + run);
 
 const told = new Map<string, number>();
-/** Cores finish their storms in any order, so an earlier storm may find a bug again. */
+/** Cores finish their swarm runs in any order, so an earlier swarm run may find a bug again. */
 function tellFinds(): void {
   for (const { name } of chosen) {
     const { find } = standingOf(name, runs, kept);
@@ -67,7 +67,7 @@ tellFinds();
 const untried = seeds.values();
 await onAllCores(path, async (program) => {
   for (const seed of untried) {
-    const run: Storm['run'] = (trial) => program.try({ experiment: anythingAtOnce.name, seed, ...trial });
+    const run: Swarm['run'] = (trial) => program.try({ experiment: anythingAtOnce.name, seed, ...trial });
     let sound = usual.get(`${seed}`);
     if (sound === undefined) {
       sound = await run({ bugs: [] });
@@ -75,7 +75,7 @@ await onAllCores(path, async (program) => {
         throw new Error(`The engine as it ships was lost in ${inWords({ seed, ...sound })}`);
       usual.set(`${seed}`, sound);
     }
-    if (!isFailure(sound)) await tryInStorm({ seed, sound, run }, bugs, effects);
+    if (!isFailure(sound)) await tryInSwarm({ seed, sound, run }, bugs, effects);
   }
 });
 // A false alarm makes every other figure worthless.

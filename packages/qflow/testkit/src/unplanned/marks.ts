@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 
-/** A storm has some 20,000 events. */
+/** A swarm run has some 20,000 events. */
 const EVENTS_A_MARK = 100;
 
 /** Hashes a history piece by piece, so that a run shows early where it leaves another one. */

@@ -1,7 +1,7 @@
 import type { UnplannedBug } from './bug.ts';
 
 /**
- * Written down when storms found nearly all of the first set, to see how much of that carries over. These were made up for this
+ * Written down when swarm runs found nearly all of the first set, to see how much of that carries over. These were made up for this
  * engine first, and their reports sought afterwards.
  */
 export const secondSet: readonly UnplannedBug[] = [

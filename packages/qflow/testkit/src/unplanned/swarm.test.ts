@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Effect, standingOf } from './effects.ts';
 import { lost, type Outcome } from './outcome.ts';
-import { type Storm, tryInStorm } from './storm.ts';
+import { type Swarm, tryInSwarm } from './swarm.ts';
 
 const actions = ['unreached', 'none', 'pass', 'inconclusive', 'fail', 'aborted', 'lost'] as const;
 type Action = (typeof actions)[number];
@@ -11,12 +11,12 @@ interface FakeBug {
   readonly name: string;
   /** Of the bugs that are on in one function, only the first shows. */
   readonly inFunction: number;
-  /** By storm. A verdict stands for another history that ends so. */
+  /** By swarm run. A verdict stands for another history that ends so. */
   readonly does: readonly Action[];
 }
 
-const STORMS = 6;
-const seeds = Array.from({ length: STORMS }, (_, run) => 1 + run);
+const SWARMS = 6;
+const seeds = Array.from({ length: SWARMS }, (_, run) => 1 + run);
 
 function outcomeOf(bugs: readonly FakeBug[], seed: number, on: readonly string[]): Outcome {
   const shown = bugs
@@ -44,12 +44,12 @@ async function tryAll(
   }));
   let runs = 0;
   for (const seed of order) {
-    const run: Storm['run'] = async ({ bugs: on, whileLike }) => {
+    const run: Swarm['run'] = async ({ bugs: on, whileLike }) => {
       if (++runs > mostRuns) throw new Error('ended');
       const outcome = outcomeOf(bugs, seed, on);
       return whileLike !== undefined && outcome.marks.length > 0 ? { ...outcome, verdict: 'aborted' } : outcome;
     };
-    await tryInStorm({ seed, sound: outcomeOf(bugs, seed, []), run }, suspects, effects);
+    await tryInSwarm({ seed, sound: outcomeOf(bugs, seed, []), run }, suspects, effects);
   }
   return runs;
 }
@@ -68,21 +68,21 @@ function standingAlone({ name, does }: FakeBug) {
 
 const anyAction = fc.oneof({ arbitrary: fc.constant<Action>('none'), weight: 4 }, fc.constantFrom(...actions));
 const anyBugs = fc
-  .array(fc.record({ inFunction: fc.nat(8), does: fc.array(anyAction, { minLength: STORMS, maxLength: STORMS }) }), {
+  .array(fc.record({ inFunction: fc.nat(8), does: fc.array(anyAction, { minLength: SWARMS, maxLength: SWARMS }) }), {
     maxLength: 20,
     size: 'max',
   })
   .map((bugs) => bugs.map((bug, place): FakeBug => ({ name: `bug-${place}`, ...bug })));
 
-test('groups show what each bug shows alone, in any order of storms, and wherever the work was ended', async () => {
-  const anyOrder = fc.shuffledSubarray(seeds, { minLength: STORMS });
+test('groups show what each bug shows alone, in any order of swarm runs, and wherever the work was ended', async () => {
+  const anyOrder = fc.shuffledSubarray(seeds, { minLength: SWARMS });
   await fc.assert(
     fc.asyncProperty(anyBugs, anyOrder, fc.nat(40), async (bugs, order, endsAfter) => {
       const effects = new Map<string, Effect>();
       await tryAll(bugs, order, effects, endsAfter).catch((thrown) => expect(thrown).toEqual(new Error('ended')));
       await tryAll(bugs, order, effects);
 
-      expect(bugs.map(({ name }) => standingOf(name, STORMS, effects))).toEqual(bugs.map(standingAlone));
+      expect(bugs.map(({ name }) => standingOf(name, SWARMS, effects))).toEqual(bugs.map(standingAlone));
       expect(await tryAll(bugs, order, effects)).toBe(0);
     }),
   );
@@ -94,5 +94,5 @@ test('bugs that change nothing come to share one run', async () => {
   const effects = new Map<string, Effect>();
   await tryAll(bugs, seeds.slice(0, -1), effects);
 
-  expect(await tryAll(bugs, [STORMS], effects)).toBe(1);
+  expect(await tryAll(bugs, [SWARMS], effects)).toBe(1);
 });

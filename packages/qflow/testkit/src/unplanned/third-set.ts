@@ -1,6 +1,6 @@
 import type { UnplannedBug } from './bug.ts';
 
-/** Written by two models that had seen neither storms nor checks. They sought reports, and then the same place in this engine. */
+/** Written by two models that had seen neither swarm runs nor checks. They sought reports, and then the same place in this engine. */
 export const thirdSet: readonly UnplannedBug[] = [
   {
     name: 'own-vote-not-counted-after-restart',
@@ -21,7 +21,7 @@ export const thirdSet: readonly UnplannedBug[] = [
   {
     name: 'one-signer-counted-as-many',
     part: 'consensus',
-    what: 'A certificate that repeats one signature passes for a quorum, so one liar can make blocks final.',
+    what: 'A certificate that repeats one signature passes for a quorum, so one Byzantine node can make blocks final.',
     like: 'https://github.com/category-labs/monad-bft/issues/2086',
     file: 'consensus/signatures.ts',
     change: [

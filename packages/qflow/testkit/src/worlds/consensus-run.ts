@@ -50,7 +50,7 @@ export interface ConsensusRun {
   readonly finalizedHeight: number;
   /** Snapshots that honest nodes took from their peers. */
   readonly synced: number;
-  /** Whether the liar came into quarantine. */
+  /** Whether the Byzantine node came into quarantine. */
   readonly caught: boolean;
   readonly events: number;
   readonly fingerprint: string;

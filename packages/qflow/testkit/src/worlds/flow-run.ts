@@ -31,7 +31,7 @@ export interface FlowRun {
   readonly reassigned: number;
   readonly gaveUp: number;
   readonly evidence: number;
-  /** Liars that came into quarantine. */
+  /** Byzantine nodes that came into quarantine. */
   readonly caught: number;
   readonly fingerprint: string;
 }
@@ -182,8 +182,8 @@ class Run {
 
   #start(index: number, ports: Ports): void {
     const random = ports.random.stream('steps');
-    const isLiar = this.#lying && index === this.#size - 1;
-    const steps = isLiar ? lyingSteps(ports.steps, random) : unsteadySteps(ports, random, this.#harmMs);
+    const isByzantine = this.#lying && index === this.#size - 1;
+    const steps = isByzantine ? lyingSteps(ports.steps, random) : unsteadySteps(ports, random, this.#harmMs);
     this.#nodes[index] = createNode({ ...ports, steps }, this.#configuration(index), this.#rules);
   }
 

@@ -2,7 +2,7 @@ import type { Crypto, Digest, Ports } from '@qflow/ports';
 
 /**
  * Group keys as a broken genesis would deal them: as few shares certify as the caller combines. The shares are those
- * of the world; anybody could make the proofs, so no liar may be in the world.
+ * of the world; anybody could make the proofs, so no Byzantine node may be in the world.
  */
 export function smallQuorumCrypto({ crypto }: Ports): Crypto {
   const proof = (message: Uint8Array): Digest => crypto.hash(Uint8Array.of(...message, 0xff));

@@ -42,7 +42,7 @@ export async function runOn<Subject extends Closable>(
   }
 }
 
-/** Lets time pass until the condition holds. Rejects when it surely will not, or not within the subject's patience. */
+/** Lets time pass until the condition holds. Rejects when it surely will not, or not within the subject's timeout. */
 export type Until = (condition: () => boolean) => Promise<void>;
 
 /** Compared by hand: a matcher's own comparison takes seconds over large arrays. */

@@ -4,7 +4,7 @@ import type { FaultData } from '../../faults/fault.ts';
 import { pickGenerator } from '../../plugin/generators.ts';
 import { mayHaveOutages } from '../outage/draw-outage.ts';
 import type { DrawRequest } from '../request.ts';
-import { one } from '../storm/weather.ts';
+import { one } from '../swarm/weather.ts';
 import { drawProcedure, type Episode, inTurn, offeredSteps } from './draw-maintenance.ts';
 
 const pick = <Value>(values: readonly Value[], random: Random): Value => values[random.between(0, values.length - 1)]!;

@@ -3,7 +3,7 @@ import type { EntryData } from '../../experiment/configuration.ts';
 import type { FaultData } from '../../faults/fault.ts';
 import { pickGenerator } from '../../plugin/generators.ts';
 import type { DrawRequest } from '../request.ts';
-import { one } from '../storm/weather.ts';
+import { one } from '../swarm/weather.ts';
 
 /** Until the faults before it are healed: each lasts as much longer as its proof took. */
 const CALM_MS = 400;

@@ -5,8 +5,8 @@ import type { Registry } from '../../plugin/registry.ts';
 import { plainConfiguration, startMsOf } from '../configured.ts';
 import { spoilsDisk } from '../draw-damage.ts';
 import type { DrawRequest } from '../request.ts';
-import { drawBareQuorum } from '../storm/bare-quorum.ts';
-import { drawEnd, drawLength, drawQuiet } from '../storm/draw-course.ts';
+import { drawBareQuorum } from '../swarm/bare-quorum.ts';
+import { drawEnd, drawLength, drawQuiet } from '../swarm/draw-course.ts';
 import { AFTERMATH_MS, drawAftermath } from './aftermath.ts';
 import type { Recipe, Strand } from './recipe.ts';
 
@@ -16,10 +16,10 @@ const AFTERMATHS = 0.5;
 
 /** A user's ceiling on the harmed nodes leaves no room for one. */
 export const mayHaveOutages = ({ experiment, settings }: Pick<DrawRequest, 'experiment' | 'settings'>): boolean =>
-  experiment.isStorm === true && experiment.survivesOutages === true && (settings.blastRadius ?? 1) === 1;
+  experiment.isSwarm === true && experiment.survivesOutages === true && (settings.blastRadius ?? 1) === 1;
 
 /**
- * A storm whose faults do not wait for each other. Within the tolerance a quorum always goes on, and soon overtakes whatever one
+ * A swarm run whose faults do not wait for each other. Within the tolerance a quorum always goes on, and soon overtakes whatever one
  * node got wrong. Here the quorum is lost and found again many times, with decisions half made.
  */
 export function drawOutage(request: DrawRequest, recipe: Recipe): RunConfiguration {

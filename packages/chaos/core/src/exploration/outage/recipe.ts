@@ -6,8 +6,8 @@ import { pickGenerator } from '../../plugin/generators.ts';
 import type { Registry } from '../../plugin/registry.ts';
 import { drawConditions } from '../draw-conditions.ts';
 import type { DrawRequest } from '../request.ts';
-import { drawStormyWorld } from '../storm/draw-course.ts';
-import { drawMoment, one } from '../storm/weather.ts';
+import { drawSwarmWorld } from '../swarm/draw-course.ts';
+import { drawMoment, one } from '../swarm/weather.ts';
 
 /** One fault that comes again and again, each time at any node. */
 export interface Strand {
@@ -49,7 +49,7 @@ export function drawRecipe(
   }
   return {
     strands,
-    conditions: conditions && drawStormyWorld(conditions, target.knobs ?? [], random.stream('storm')),
+    conditions: conditions && drawSwarmWorld(conditions, target.knobs ?? [], random.stream('storm')),
     load: 0.4 + 0.6 * random.stream('load').unit(),
   };
 }

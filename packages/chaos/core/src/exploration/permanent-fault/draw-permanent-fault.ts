@@ -6,23 +6,23 @@ import { plainConfiguration } from '../configured.ts';
 import { withLoad, withOneDiskLost } from '../outage/draw-outage.ts';
 import { drawRecipe } from '../outage/recipe.ts';
 import type { DrawRequest } from '../request.ts';
-import { drawLength } from '../storm/draw-course.ts';
-import { one } from '../storm/weather.ts';
+import { drawLength } from '../swarm/draw-course.ts';
+import { one } from '../swarm/weather.ts';
 
 const BEGINS_WITHIN_MS = 1_500;
 /** Long setbacks are more likely: only they make a node catch up from a snapshot. */
 const SETBACK_MS = { least: 100, most: 3_000 } as const;
 const LONGEST_REST_MS = 1_000;
-/** The share of sieges whose last setbacks find the cluster at rest, and how much of the time that is at most. */
+/** The share of permanent-fault runs whose last setbacks find the cluster at rest, and how much of the time that is at most. */
 const LULLS = 0.4;
 const LONGEST_LULL = 0.4;
 const RASH_CLIENTS = 0.5;
 
 /**
- * A storm in which one fault never ends, while other nodes suffer setbacks one after the other. Short faults hide a node that cannot
+ * A swarm run in which one fault never ends, while other nodes suffer setbacks one after the other. Short faults hide a node that cannot
  * recover beside them: it only has to wait. Here it has to do so before anything is healed.
  */
-export function drawSiege(request: DrawRequest): RunConfiguration {
+export function drawPermanentFault(request: DrawRequest): RunConfiguration {
   const { experiment, target, registry, random } = request;
   const { conditions, load } = drawRecipe(request);
   const plain = withLoad(plainConfiguration({ ...experiment, timeline: [], order: 'written' }), load);

@@ -8,7 +8,7 @@ import { settingsSchema } from '../../settings/settings.ts';
 import { configured } from '../configured.ts';
 import { draw } from '../draw.ts';
 import { disksLost } from '../draw-damage.ts';
-import { hardy, storm, tolerance } from '../testing/storms.ts';
+import { hardy, swarm, tolerance } from '../testing/swarms.ts';
 import { Breeder } from './breeder.ts';
 import { momentOf, stopAt } from './moment.ts';
 
@@ -68,7 +68,7 @@ test('every outage can be saved and run, and loses no more disks than are tolera
 });
 
 test('outages come only to a system that survives them, and only without a ceiling', () => {
-  const isAny = (one: typeof storm, blastRadius?: number): boolean =>
+  const isAny = (one: typeof swarm, blastRadius?: number): boolean =>
     Array.from({ length: 12 }, (_, seed) =>
       draw({
         registry,
@@ -79,6 +79,6 @@ test('outages come only to a system that survives them, and only without a ceili
       }),
     ).some(({ isOutage }) => isOutage === true);
 
-  expect([isAny(hardy), isAny(storm), isAny(hardy, 0.5)]).toEqual([true, false, false]);
-  expect(limitOf({ nodes: 4, tolerance: 1, experiment: configured(storm, bred('crash')[0]!, registry) })).toBe(1);
+  expect([isAny(hardy), isAny(swarm), isAny(hardy, 0.5)]).toEqual([true, false, false]);
+  expect(limitOf({ nodes: 4, tolerance: 1, experiment: configured(swarm, bred('crash')[0]!, registry) })).toBe(1);
 });

@@ -5,7 +5,7 @@ import { drawRecipe, type Recipe, STRANDS } from '../outage/recipe.ts';
 import type { DrawRequest } from '../request.ts';
 import type { Tally } from './behaviour.ts';
 import { atExtremes, changeRecipe, type Reached, withoutIdleLoops } from './change-recipe.ts';
-import { harsher } from './small-storm.ts';
+import { harsher } from './small-swarm.ts';
 
 interface Tried extends Tally {
   readonly recipe: Recipe;

@@ -9,7 +9,7 @@ import type { DrawRequest } from '../request.ts';
  */
 export function change(request: DrawRequest, configuration: RunConfiguration): RunConfiguration {
   const { experiment, random } = request;
-  const written = experiment.isStorm === true ? 0 : experiment.timeline.length;
+  const written = experiment.isSwarm === true ? 0 : experiment.timeline.length;
   const own = { ...configuration, timeline: configuration.timeline.slice(0, written) };
   const further = (from: RunConfiguration, stream: Random): RunConfiguration => {
     const damage = drawFurther(request, from, stream);

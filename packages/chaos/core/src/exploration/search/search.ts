@@ -7,7 +7,7 @@ import type { DrawRequest } from '../request.ts';
 import type { Tally } from './behaviour.ts';
 import { change } from './change.ts';
 import type { KeptWorld } from './corpus-format.ts';
-import { StormSearch } from './storm-search.ts';
+import { SwarmSearch } from './swarm-search.ts';
 
 export interface SearchRequest extends Omit<DrawRequest, 'experiment'> {
   readonly experiments: readonly Experiment[];
@@ -41,7 +41,7 @@ export class Search {
   readonly #request: SearchRequest;
   readonly #seen = new Map<string, Set<string>>();
   readonly #kept: Kept[] = [];
-  readonly #ofStorms = new Map<Experiment, StormSearch>();
+  readonly #ofSwarms = new Map<Experiment, SwarmSearch>();
   readonly #waiting = new Map<Experiment, KeptWorld[]>();
   #asked = 0;
   #novel = 0;
@@ -50,7 +50,7 @@ export class Search {
     this.#request = request;
     for (const experiment of request.experiments) {
       const hasOutages = mayHaveOutages({ ...request, experiment });
-      if (hasOutages) this.#ofStorms.set(experiment, new StormSearch());
+      if (hasOutages) this.#ofSwarms.set(experiment, new SwarmSearch());
       const fits = (world: KeptWorld): boolean =>
         world.experiment === experiment.name && (hasOutages || world.configuration.isOutage !== true);
       this.#waiting.set(experiment, request.corpus?.filter(fits) ?? []);
@@ -62,15 +62,15 @@ export class Search {
     this.#asked += 1;
     const random = this.#request.random.stream(`world ${this.#asked}`);
     const seed = random.between(0, greatestSeed);
-    const storms = experiments.filter(({ isStorm }) => isStorm === true);
+    const swarms = experiments.filter(({ isSwarm }) => isSwarm === true);
     // Every other time, since most is to be found there.
-    const fresh = storms.length > 0 && this.#asked % 2 === 1 ? storms : experiments;
-    const turn = storms.length > 0 ? Math.floor(this.#asked / 2) : this.#asked;
+    const fresh = swarms.length > 0 && this.#asked % 2 === 1 ? swarms : experiments;
+    const turn = swarms.length > 0 ? Math.floor(this.#asked / 2) : this.#asked;
     const due = fresh[turn % fresh.length]!;
     const kept = this.#waiting.get(due)?.shift();
     if (kept !== undefined) return { ...kept, experiment: due };
-    const storm = this.#ofStorms.get(due)?.next({ ...this.#request, experiment: due, random });
-    if (storm !== undefined) return { experiment: due, seed, configuration: storm };
+    const swarm = this.#ofSwarms.get(due)?.next({ ...this.#request, experiment: due, random });
+    if (swarm !== undefined) return { experiment: due, seed, configuration: swarm };
     const parent = random.unit() < drawnAnew ? undefined : this.#pick(random);
     const experiment = parent?.experiment ?? due;
     const request = { ...this.#request, experiment, random };
@@ -93,8 +93,8 @@ export class Search {
     for (const feature of features) seen.add(feature);
     const energy = seen.size - before;
     if (energy > 0) this.#novel += 1;
-    const ofStorms = this.#ofStorms.get(candidate.experiment);
-    if (ofStorms !== undefined) ofStorms.learn(candidate.configuration, features, tally, energy > 0);
+    const ofSwarms = this.#ofSwarms.get(candidate.experiment);
+    if (ofSwarms !== undefined) ofSwarms.learn(candidate.configuration, features, tally, energy > 0);
     else if (energy > 0) this.#kept.push({ ...candidate, energy });
     return energy;
   }

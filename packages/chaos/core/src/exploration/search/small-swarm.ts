@@ -1,18 +1,18 @@
 import type { RunConfiguration } from '../../experiment/configuration.ts';
 import type { DrawRequest } from '../request.ts';
-import { drawDiskErrors } from '../storm/draw-course.ts';
+import { drawDiskErrors } from '../swarm/draw-course.ts';
 
 // Most failures need few nodes and few steps (Yuan et al., "Simple Testing Can Prevent Most Critical Failures", 2014). Many show only
-// where the harm ends, and short storms come to more ends for the same events.
+// where the harm ends, and short swarm runs come to more ends for the same events.
 
 /** Of the experiment's own time of harm. */
 const SHARE = { least: 0.3, most: 0.6 } as const;
 /** Operations that fall due in the baseline. A steady state needs ten, and with twelve some runs came to nine. */
 const BASELINE_OPERATIONS = 16;
-/** The share of storms with sound disks that get failing ones. */
+/** The share of swarm runs with sound disks that get failing ones. */
 const MORE_FLAKY = 0.4;
 
-/** Asks for short storms, among as many nodes as the experiment itself has. */
+/** Asks for short swarm runs, among as many nodes as the experiment itself has. */
 export function scaledDown(request: DrawRequest): DrawRequest {
   const { experiment, random } = request;
   const share = SHARE.least + (SHARE.most - SHARE.least) * random.stream('share of time').unit();
@@ -28,7 +28,7 @@ export function scaledDown(request: DrawRequest): DrawRequest {
   };
 }
 
-/** Makes a storm harder and no longer: nobody asks after the harm, and disks fail more often until then. */
+/** Makes a swarm run harder and no longer: nobody asks after the harm, and disks fail more often until then. */
 export function harsher(configuration: RunConfiguration, request: DrawRequest): RunConfiguration {
   const random = request.random.stream('harsher');
   const { conditions, baselineMs, harmMs } = configuration;

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { type RunConfiguration, runConfigurationSchema } from '../../experiment/configuration.ts';
 import { settingsSchema } from '../../settings/settings.ts';
 import { configured, startMsOf } from '../configured.ts';
-import { hardy, tolerance } from '../testing/storms.ts';
+import { hardy, tolerance } from '../testing/swarms.ts';
 import { Search } from './search.ts';
 
 function searched(featureOf: (world: number) => string): readonly RunConfiguration[] {
@@ -28,15 +28,15 @@ const fruitful = searched((world) => `new ${world}`);
 const isSmall = ({ baselineMs, workload }: RunConfiguration): boolean =>
   baselineMs < hardy.baselineMs || (baselineMs / 1_000) * Number(workload?.options.ratePerSecond) < 19;
 
-test('search tries small storms of every kind, and now and then one of full size', () => {
+test('search tries small swarm runs of every kind, and now and then one of full size', () => {
   const small = fruitful.filter(isSmall);
-  const kinds = small.map(({ siege, isOutage }) => (siege ? 'siege' : isOutage ? 'outage' : 'tolerated'));
+  const kinds = small.map(({ siege, isOutage }) => (siege ? 'permanent-fault' : isOutage ? 'outage' : 'tolerated'));
 
-  expect(new Set(kinds)).toEqual(new Set(['siege', 'outage', 'tolerated']));
+  expect(new Set(kinds)).toEqual(new Set(['permanent-fault', 'outage', 'tolerated']));
   expect(fruitful.length - small.length).toBe(2);
 });
 
-test('a small storm can be saved and run, and has few nodes, early harm, and enough operations for a steady state', () => {
+test('a small swarm run can be saved and run, and has few nodes, early harm, and enough operations for a steady state', () => {
   for (const small of fruitful.filter(isSmall)) {
     const run = configured(hardy, runConfigurationSchema.parse(JSON.parse(JSON.stringify(small))), registry);
 
@@ -48,7 +48,7 @@ test('a small storm can be saved and run, and has few nodes, early harm, and eno
   }
 });
 
-test('each small storm that shows nothing new is followed by one of full size', () => {
+test('each small swarm run that shows nothing new is followed by one of full size', () => {
   const sizes = searched(() => 'usual').map((one) => (isSmall(one) ? 'small' : 'full'));
 
   expect(sizes.slice(0, 6)).toEqual(['small', 'small', 'full', 'small', 'full', 'small']);

@@ -5,30 +5,30 @@ import type { DrawRequest } from '../request.ts';
 import type { Tally } from './behaviour.ts';
 import { Breeder } from './breeder.ts';
 import { Coverer } from './coverer.ts';
-import { harsher, scaledDown } from './small-storm.ts';
+import { harsher, scaledDown } from './small-swarm.ts';
 
 /** Some bugs show in one kind only. Kinds take turns, since chance would leave one out for long. */
 const TURNS = [
-  'siege',
+  'permanent-fault',
   'outage',
   'tolerated',
   'outage',
-  'siege',
+  'permanent-fault',
   'outage',
   'tolerated',
-  'siege',
+  'permanent-fault',
   'outage',
   'drawn',
   'maintenance',
 ] as const;
-/** How many drawn worlds compete for one run. Storms within the tolerance take long to draw. */
-const DRAWN = { siege: 12, tolerated: 5 } as const;
+/** How many drawn worlds compete for one run. Swarm runs within the tolerance take long to draw. */
+const DRAWN = { 'permanent-fault': 12, tolerated: 5 } as const;
 
 /**
- * Tries small storms for as long as they show something new: outages are bred, and the others chosen. After one that showed nothing
- * new comes a storm of full size, as a seed draws it.
+ * Tries small swarm runs for as long as they show something new: outages are bred, and the others chosen. After one that showed nothing
+ * new comes a swarm run of full size, as a seed draws it.
  */
-export class StormSearch {
+export class SwarmSearch {
   readonly #breeder = new Breeder();
   readonly #coverer = new Coverer();
   readonly #small = new WeakSet<RunConfiguration>();

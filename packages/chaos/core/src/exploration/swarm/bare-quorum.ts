@@ -7,7 +7,7 @@ import { configured, startMsOf } from '../configured.ts';
 import { overAtMs, spoilsDisk } from '../draw-damage.ts';
 import type { DrawRequest } from '../request.ts';
 
-/** The share of those storms that leave every node its votes. */
+/** The share of those swarm runs that leave every node its votes. */
 const BARE_QUORUMS = 0.8;
 /** Longer than anybody may wait, after faults that came late. */
 const STAYS_AWAY_MS = 10_000;

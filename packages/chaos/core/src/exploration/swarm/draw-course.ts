@@ -3,33 +3,33 @@ import type { Conditions } from '../../cluster/conditions.ts';
 import type { RunConfiguration } from '../../experiment/configuration.ts';
 import { startMsOf } from '../configured.ts';
 
-/** A storm lasts for this share of the experiment's own harm at least. */
+/** A swarm run lasts for this share of the experiment's own harm at least. */
 const SHORTEST_SHARE = 0.75;
-/** However early the fault is that is in force at the end, the storm goes on for so long. */
+/** However early the fault is that is in force at the end, the swarm run goes on for so long. */
 const SHORTEST_MS = 4_000;
 /** Of the whole time: what is in force then may be the last harm. */
 const LATE = 0.75;
-/** The share of storms after which nobody asks for anything. */
+/** The share of swarm runs after which nobody asks for anything. */
 const QUIET_ENDS = 0.6;
 /** From one node to another. */
 const MOST_DISTANT_MS = 15;
 /** How often links break at the end of those that show what nodes keep of each, and their share. */
 const RENEWALS = 6;
 const RENEWED = 0.035;
-/** The share of storms whose disks fail now and then, and how often at most. */
+/** The share of swarm runs whose disks fail now and then, and how often at most. */
 const FLAKY = 0.35;
 const MOST_DISK_ERRORS = 0.06;
-/** About when a storm is over: such disks are harm, under which answers may take long. */
+/** About when a swarm run is over: such disks are harm, under which answers may take long. */
 const FLAKY_UNTIL_MS = 10_000;
 
-/** The share of its settings that a storm turns, at most. */
+/** The share of its settings that a swarm run turns, at most. */
 const GREATEST_KNOBS = 0.8;
 
 export const drawLength = (ownMs: number, random: Random): number =>
   Math.round(ownMs * SHORTEST_SHARE ** random.unit());
 
 /**
- * Harm cures what earlier harm broke: a link that comes back, or a new leader, has nodes tell each other what was lost. So a storm ends
+ * Harm cures what earlier harm broke: a link that comes back, or a new leader, has nodes tell each other what was lost. So a swarm run ends
  * while one of its later faults is in force, and mostly nobody asks for anything then: whoever relied on more to come is stuck for good.
  */
 export function drawEnd(configuration: RunConfiguration, random: Random): RunConfiguration {
@@ -52,7 +52,7 @@ export const drawQuiet = (configuration: RunConfiguration, random: Random): RunC
  * Nodes are far apart: the longer messages are under way, the more of them harm finds there. In half of the worlds nodes soon let go
  * what they usually keep for long, and in half of them requests come again. In a third disks fail now and then. A few end with many broken links.
  */
-export function drawStormyWorld(
+export function drawSwarmWorld(
   { link, limits, ...drawn }: Conditions,
   knobs: readonly string[],
   random: Random,

@@ -8,14 +8,14 @@ import { drawEntry, drawWeather, one, type Subject, withCompanions } from './wea
 /** Faults of one run, and how often room for each is looked for. */
 const FAULTS = { least: 3, most: 12, mostShort: 30 } as const;
 const ATTEMPTS = 2.5;
-/** The share of storms in which a node stays away, of those whose cluster survives more than that. */
+/** The share of swarm runs in which a node stays away, of those whose cluster survives more than that. */
 const LASTING_LOSSES = 0.6;
 
 /**
  * All harm of a run whose experiment leaves it to the seed: of every kind, at any time, also at moments that are rare and that nodes
  * themselves report. It stays within what the system promises to survive.
  */
-export function drawStormyHarm(
+export function drawSwarmHarm(
   experiment: Experiment,
   drawn: RunConfiguration,
   subject: Subject,

@@ -29,7 +29,7 @@ export interface Subject {
 }
 
 /**
- * What the harm of one storm is like. Where all kinds are in every storm, two of them seldom meet: so each has some of them, and more of
+ * What the harm of one swarm run is like. Where all kinds are in every swarm run, two of them seldom meet: so each has some of them, and more of
  * these (Groce et al., "Swarm Testing", 2012). In some nearly everything is short, in others nearly everything lasts.
  */
 export interface Weather extends Subject {

@@ -17,7 +17,7 @@ export function callHook(
     history,
     signal,
     needs: needsOf(experiment),
-    isRandomized: experiment.isStorm === true,
+    isRandomized: experiment.isSwarm === true,
     endsWith: siege !== undefined ? 'permanent-fault' : endsBare === true ? 'bare-quorum' : null,
     unhealed: () => injector.usedRecords().flatMap(({ healedAtMs, nodes }) => (healedAtMs === null ? [nodes] : [])),
     finalReads: () => experiment.workload.finalReads(),

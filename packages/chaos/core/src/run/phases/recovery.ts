@@ -121,7 +121,7 @@ export async function recovery(stage: Stage): Promise<void> {
     stage.recovery.isRecovered || 'served' in reachedAfterMs ? undefined : refusalHint(stage.history.soFar());
   if (hint !== undefined && !stage.recovery.isRecovered) stage.recovery = { ...stage.recovery, hint };
   // Late or not, what is read in the end says what is lost, and not what is still on its way.
-  const isVirtual = experiment.isStorm === true && cluster.fingerprint !== undefined;
+  const isVirtual = experiment.isSwarm === true && cluster.fingerprint !== undefined;
   const settledByMs = tookMs() + (isVirtual ? FOR_GOOD_MS : SETTLED_WITHIN_MS);
   while (missing !== null && tookMs() < settledByMs && caughtUp(await observed()) !== null) {
     await pause();

@@ -77,11 +77,11 @@ test('a spare check that gave up makes the run inconclusive', () => {
   expect(verdictOf([holds, gaveUp])).toMatchObject({ verdict: 'inconclusive', reason: 'spare: too many steps' });
 });
 
-test('in a storm it is enough that some of the harm was proved', () => {
-  const storm = { checks: [holds], isStorm: true } as const;
+test('in a swarm run it is enough that some of the harm was proved', () => {
+  const swarm = { checks: [holds], isSwarm: true } as const;
 
-  expect(verdictOf([], { experiment: storm, faults: [fault, unproved] }).verdict).toBe('pass');
-  expect(verdictOf([], { experiment: storm, faults: [unproved] }).verdict).toBe('inconclusive');
+  expect(verdictOf([], { experiment: swarm, faults: [fault, unproved] }).verdict).toBe('pass');
+  expect(verdictOf([], { experiment: swarm, faults: [unproved] }).verdict).toBe('inconclusive');
 });
 
 test.each<[string, readonly Checker[], Partial<Findings>, string, string]>([

@@ -9,7 +9,7 @@ import { casesIn, wasInjected } from '../../result/case.ts';
 import { withoutNumber } from '../../result/causes.ts';
 import { WHOLE_TRAFFIC } from '../../result/endpoint.ts';
 import type { ChaosVerdict, CheckResult, FaultRecord, Liveness } from '../../result/result.ts';
-import { Halted } from '../../safety/lever.ts';
+import { Halted } from '../../safety/kill-switch.ts';
 import { StoppedForSafety } from '../../safety/monitor.ts';
 import type { UnexpectedExit } from '../injection/supervisor.ts';
 import { Interrupted } from '../interrupted.ts';
@@ -48,7 +48,7 @@ export interface Findings {
     | 'checks'
     | 'terms'
     | 'configuration'
-    | 'isStorm'
+    | 'isSwarm'
     | 'allowsExits'
     | 'isOfApplication'
     | 'safetyOnly'
@@ -127,7 +127,7 @@ export function judge(findings: Findings): Judgement {
     ...disks.explain(
       found.filter(({ name }) => name !== STARTS_AGAIN),
       findings.experiment.checks,
-      findings.experiment.isStorm !== true,
+      findings.experiment.isSwarm !== true,
     ),
     ...found.filter(({ name }) => name === STARTS_AGAIN),
   ];
@@ -165,7 +165,7 @@ function verdictOf(judged: readonly Judged[], findings: Findings): Pick<Judgemen
   const proved = asked.filter(({ proof }) => proof.proved);
   const isDrawn = isDrawnWorld(experiment);
   // Where the seed draws harm, some of it finds nobody to show it, and there is more of it than enough.
-  const faults = (isDrawn || experiment.isStorm === true) && proved.length > 0 ? proved : asked;
+  const faults = (isDrawn || experiment.isSwarm === true) && proved.length > 0 ? proved : asked;
 
   const failed = judged.find(({ verdict }) => verdict === 'fail');
   if (failed !== undefined) return { verdict: 'fail', reason: `${failed.name}: ${failed.reason}` };
@@ -318,7 +318,7 @@ function judgedStandstill({
   starvation,
   cut,
 }: Findings): readonly Judged[] {
-  // In a siege a node that lost its disk may stay without a vote for as long as another one is away.
+  // In a permanent-fault run a node that lost its disk may stay without a vote for as long as another one is away.
   const isOwed = experiment.configuration?.siege === undefined;
   const found = isOwed && starvation === null && cut === undefined ? standstillOf(history, faults) : null;
   const promises = experiment.terms?.promises;

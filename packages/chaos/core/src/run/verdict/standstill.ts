@@ -12,7 +12,7 @@ import { isServed } from '../../workloads/driver.ts';
 
 /**
  * Nobody may be kept waiting for longer under harm that the system promises to survive, whatever the world: many times the
- * patience of nodes with each other, and the time that harm waits for its moment.
+ * timeout of nodes with each other, and the time that harm waits for its moment.
  */
 const STANDSTILL_MS = 10_000;
 

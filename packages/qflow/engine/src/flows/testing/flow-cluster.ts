@@ -24,7 +24,7 @@ export class FlowCluster {
     nodes = 4,
     sandbox,
     rules = soundRules,
-    liar,
+    byzantineNode,
     snapshots,
     wrap = (ports) => ports,
   }: {
@@ -33,7 +33,7 @@ export class FlowCluster {
     sandbox: Sandbox;
     rules?: Rules;
     /** A node whose steps come to something else than they do. */
-    liar?: number;
+    byzantineNode?: number;
     snapshots?: SnapshotSettings;
     /** Changes the ports of a node until its first restart. */
     wrap?: (ports: Ports, self: number) => Ports;
@@ -45,7 +45,7 @@ export class FlowCluster {
     for (let self = 0; self < nodes; self += 1) {
       const ports = wrap(this.world.node(self), self);
       initializeLog(ports.storage, this.#configuration(self), ports.crypto);
-      const own = self === liar ? { ...ports, steps: lyingSteps(ports.steps) } : ports;
+      const own = self === byzantineNode ? { ...ports, steps: lyingSteps(ports.steps) } : ports;
       this.nodes.push(createNode(own, this.#configuration(self), rules));
     }
     this.run(100);

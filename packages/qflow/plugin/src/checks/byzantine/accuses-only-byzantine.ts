@@ -19,8 +19,8 @@ export const accusing: Readonly<Record<string, string>> = {
   'seat-quarantined': 'seat',
 };
 
-export interface AccusesOnlyLiarsOptions {
-  /** The liars do nothing that anybody could prove: that nobody accuses them is as it should be. */
+export interface AccusesOnlyByzantineOptions {
+  /** The Byzantine nodes do nothing that anybody could prove: that nobody accuses them is as it should be. */
   readonly isQuiet?: boolean;
 }
 
@@ -31,7 +31,7 @@ export function accusedBy(event: NodeEvent): string | null {
 }
 
 /** Reads fault events `byzantine.lie` `{node}`, and node events `bad-message`, `evidence`, `bad-chunk`, `bad-block` and `seat-quarantined`. */
-export function accusesOnlyLiars({ isQuiet = false }: AccusesOnlyLiarsOptions = {}): Checker {
+export function accusesOnlyByzantine({ isQuiet = false }: AccusesOnlyByzantineOptions = {}): Checker {
   return {
     name: 'no-false-accusation',
     meaning: 'Honest nodes accuse only nodes that lie, or that have lied before.',
@@ -40,11 +40,12 @@ export function accusesOnlyLiars({ isQuiet = false }: AccusesOnlyLiarsOptions = 
     reads: ['vote', ...Object.keys(accusing)],
 
     check({ events }) {
-      const liars = new Map<unknown, number>();
+      const byzantineNodes = new Map<unknown, number>();
       for (const faultEvent of events.filter(isFaultEvent)) {
         const { node } = (faultEvent.value ?? {}) as { readonly node?: unknown };
         // Told before it was written down: by how much, nobody can tell.
-        if (faultEvent.f === 'byzantine.lie' && !liars.has(node)) liars.set(node, faultEvent.time - toldBeforeMs * 1e6);
+        if (faultEvent.f === 'byzantine.lie' && !byzantineNodes.has(node))
+          byzantineNodes.set(node, faultEvent.time - toldBeforeMs * 1e6);
       }
       const said = events.filter(isNodeEvent);
       // Whoever gave out false results has them still when it is honest again, and finds those of others wrong.
@@ -55,7 +56,9 @@ export function accusesOnlyLiars({ isQuiet = false }: AccusesOnlyLiarsOptions = 
         );
       });
 
-      const wrong = accusations.find((event) => event.time < (liars.get(accusedBy(event)) ?? Number.POSITIVE_INFINITY));
+      const wrong = accusations.find(
+        (event) => event.time < (byzantineNodes.get(accusedBy(event)) ?? Number.POSITIVE_INFINITY),
+      );
       if (wrong !== undefined)
         return fail(`${wrong.node} accuses ${accusedBy(wrong)}, which is honest`, [{ ...wrong }]);
 

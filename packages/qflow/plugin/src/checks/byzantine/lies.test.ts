@@ -1,10 +1,10 @@
 import type { Json } from '@qflow/checkers';
 import { type At, faultEvent, historyAt, said } from '@qflow/testkit';
 import { expect, test } from 'vitest';
-import { accusesOnlyLiars } from './accuses-only-liars.ts';
+import { accusesOnlyByzantine } from './accuses-only-byzantine.ts';
 import { certifiedByQuorum } from './certified-by-quorum.ts';
 import { certifiesWithoutStallers } from './certifies-without-stallers.ts';
-import { findsLiarsOut } from './finds-liars-out.ts';
+import { detectsByzantineNodes } from './detects-byzantine-nodes.ts';
 import { refusesTampered } from './refuses-tampered.ts';
 
 const claims = { kind: 'nullify', view: 10_007, digest: '00' };
@@ -27,7 +27,7 @@ test('passes when every altered message is refused by its receiver, who names th
   });
 });
 
-test('fails when an honest node takes up what a liar made up', () => {
+test('fails when an honest node takes up what a Byzantine node made up', () => {
   const history = historyAt(
     [1_000, lied('a', { claims })],
     [1_010, said('n3', 'certificate', claims)],
@@ -112,10 +112,10 @@ test.each([
   expect(refusesTampered().check(history)).toMatchObject({ verdict: 'inconclusive' });
 });
 
-test('passes when only liars are accused', () => {
+test('passes when only Byzantine nodes are accused', () => {
   const history = historyAt(told, [1_100, refused('a')], [1_200, said('n3', 'evidence', { accused: 1 })]);
 
-  expect(accusesOnlyLiars().check(history)).toMatchObject({
+  expect(accusesOnlyByzantine().check(history)).toMatchObject({
     verdict: 'pass',
     measured: [
       { accused: 'n2 by n1', count: 1 },
@@ -125,14 +125,14 @@ test('passes when only liars are accused', () => {
 });
 
 test.each([
-  ['another node than the liar', historyAt(told, [1_100, refused('a', 'n1', 2)])],
+  ['another node than the byzantineNode', historyAt(told, [1_100, refused('a', 'n1', 2)])],
   [
     'a node that lies only later',
     historyAt([500, refused('a')], [2_000, faultEvent('byzantine.lie', 'invoked', { node: 'n2' })]),
   ],
   ['an honest peer that gave pieces of a snapshot', historyAt(told, [1_100, said('n1', 'bad-chunk', { peer: 3 })])],
 ])('fails when an honest node accuses %s', (_, history) => {
-  expect(accusesOnlyLiars().check(history)).toMatchObject({ verdict: 'fail' });
+  expect(accusesOnlyByzantine().check(history)).toMatchObject({ verdict: 'fail' });
 });
 
 test('takes no word for an accusation of whoever has fooled itself about the same execution', () => {
@@ -140,14 +140,14 @@ test('takes no word for an accusation of whoever has fooled itself about the sam
   const history = (execution: string) =>
     historyAt(told, [1_050, lied('a', { execution: 'e1' })], [1_060, refused('a')], [1_100, accuses(execution)]);
 
-  expect(accusesOnlyLiars().check(history('e1'))).toMatchObject({ verdict: 'pass' });
-  expect(accusesOnlyLiars().check(history('e2'))).toMatchObject({ verdict: 'fail' });
+  expect(accusesOnlyByzantine().check(history('e1'))).toMatchObject({ verdict: 'pass' });
+  expect(accusesOnlyByzantine().check(history('e2'))).toMatchObject({ verdict: 'fail' });
 });
 
-test('takes no liar’s word for an accusation', () => {
+test('takes no Byzantine node’s word for an accusation', () => {
   const word = { ...refused('a', 'n2', 0), honest: false } as At[1];
 
-  expect(accusesOnlyLiars().check(historyAt(told, [1_100, word]))).toMatchObject({ verdict: 'inconclusive' });
+  expect(accusesOnlyByzantine().check(historyAt(told, [1_100, word]))).toMatchObject({ verdict: 'inconclusive' });
 });
 
 const contradictions = (count: number, shows = 'when-compared'): At[] =>
@@ -157,17 +157,17 @@ test('passes when a node that contradicts itself, or spoils what others combine,
   const found = historyAt(...contradictions(30), [1_100, said('n1', 'evidence', { accused: 1 })]);
   const spoiled = historyAt(...contradictions(30, 'when-combined'), [1_100, refused('a')]);
 
-  expect(findsLiarsOut().check(found)).toMatchObject({
+  expect(detectsByzantineNodes().check(found)).toMatchObject({
     verdict: 'pass',
     measured: [{ liar: 'n2', told: 30, accused: 1 }],
   });
-  expect(findsLiarsOut().check(spoiled)).toMatchObject({ verdict: 'pass' });
+  expect(detectsByzantineNodes().check(spoiled)).toMatchObject({ verdict: 'pass' });
 });
 
 test('fails when nobody takes notice of what shows, whomever they accuse', () => {
   const history = historyAt(...contradictions(30), [1_100, said('n3', 'evidence', { accused: 3 })]);
 
-  expect(findsLiarsOut().check(history)).toMatchObject({
+  expect(detectsByzantineNodes().check(history)).toMatchObject({
     verdict: 'fail',
     reason: 'of 30 lies of n2 that show, none was ever noticed',
   });
@@ -176,8 +176,8 @@ test('fails when nobody takes notice of what shows, whomever they accuse', () =>
 test.each([
   ['few lies were told', historyAt(...contradictions(3))],
   ['nobody heard both', historyAt(...contradictions(40, 'to-others'))],
-])('cannot say whether liars are found out when %s', (_, history) => {
-  expect(findsLiarsOut().check(history)).toMatchObject({ verdict: 'inconclusive' });
+])('cannot say whether Byzantine nodes are found out when %s', (_, history) => {
+  expect(detectsByzantineNodes().check(history)).toMatchObject({ verdict: 'inconclusive' });
 });
 
 const statement = { kind: 'notarize', view: 3, digest: 'aa' };
@@ -238,6 +238,6 @@ test.each([
 });
 
 test('passes without an accusation only where there is nothing to accuse anybody of', () => {
-  expect(accusesOnlyLiars({ isQuiet: true }).check(historyAt(told))).toMatchObject({ verdict: 'pass' });
-  expect(accusesOnlyLiars().check(historyAt(told))).toMatchObject({ verdict: 'inconclusive' });
+  expect(accusesOnlyByzantine({ isQuiet: true }).check(historyAt(told))).toMatchObject({ verdict: 'pass' });
+  expect(accusesOnlyByzantine().check(historyAt(told))).toMatchObject({ verdict: 'inconclusive' });
 });

@@ -7,8 +7,8 @@ export interface QuarantinedWithinOptions {
 }
 
 /**
- * A pass says how many liars there were, how many of them came into quarantine, and how many honest nodes did. Reads node events
- * `lied` `{shows}` of liars, where `shows` is `when-compared`, and `seat-quarantined` `{seat}` of honest nodes.
+ * A pass says how many Byzantine nodes there were, how many of them came into quarantine, and how many honest nodes did. Reads node events
+ * `lied` `{shows}` of Byzantine nodes, where `shows` is `when-compared`, and `seat-quarantined` `{seat}` of honest nodes.
  */
 export function quarantinedWithin({ withinMs }: QuarantinedWithinOptions): Checker {
   return {
@@ -33,17 +33,18 @@ export function quarantinedWithin({ withinMs }: QuarantinedWithinOptions): Check
 
       const evidence: Evidence[] = [];
       const endNs = said.at(-1)?.time ?? 0;
-      for (const [liar, lie] of lies) {
-        const found = quarantined.get(liar);
+      for (const [byzantineNode, lie] of lies) {
+        const found = quarantined.get(byzantineNode);
         const tookMs = ((found?.time ?? endNs) - lie.time) / 1e6;
         if (tookMs > withinMs) {
           const what = found === undefined ? `was not in quarantine after` : 'came into quarantine after';
-          return fail(`${liar} ${what} ${tookMs.toFixed(0)} ms, allowed are ${withinMs} ms`, [{ ...lie }]);
+          return fail(`${byzantineNode} ${what} ${tookMs.toFixed(0)} ms, allowed are ${withinMs} ms`, [{ ...lie }]);
         }
-        if (found === undefined) return inconclusive(`${liar} lied for the first time at the very end`);
-        evidence.push({ liar, tookMs });
+        if (found === undefined) return inconclusive(`${byzantineNode} lied for the first time at the very end`);
+        evidence.push({ liar: byzantineNode, tookMs });
       }
       const honest = [...quarantined.keys()].filter((node) => !lies.has(node)).length;
+      // The stored keys `liar` and `liars` name and count Byzantine nodes.
       return pass([{ liars: lies.size, quarantined: evidence.length, honestInQuarantine: honest }, ...evidence]);
     },
   };

@@ -9,7 +9,7 @@ const leastMissed = 5;
 const ofDisk = ['storage-failed', 'storage-recovered'];
 
 /**
- * Reads node events `lied` `{to, message, shows, claims?}` of liars; of honest nodes `bad-message` `{from, message?}`,
+ * Reads node events `lied` `{to, message, shows, claims?}` of Byzantine nodes; of honest nodes `bad-message` `{from, message?}`,
  * `certificate` `{kind, view, digest}`, `peer-connected` and `peer-disconnected` `{peer}`, `started`, `storage-failed` and
  * `storage-recovered` `{log?}`. Altered shares are left out: nobody looks at one that is not needed. What neither was
  * refused nor can have been lost leaves it undecided, and fails where it is half of what one node sent another.
@@ -39,7 +39,7 @@ export function refusesTampered(): Checker {
       const pairs = new Map<string, { told: number; refused: number; lost: number; missed: NodeEvent[] }>();
       for (const lie of lies) {
         const to = nodeAt(field(lie, 'to'));
-        if (field(lie, 'shows') !== 'on-receipt' || !lastHeard.has(to) || isLiar(said, to, lie.time)) continue;
+        if (field(lie, 'shows') !== 'on-receipt' || !lastHeard.has(to) || isByzantine(said, to, lie.time)) continue;
         const way = `${lie.node} to ${to}`;
         const pair = pairs.get(way) ?? { told: 0, refused: 0, lost: 0, missed: [] };
         pairs.set(way, pair);
@@ -65,7 +65,7 @@ export function refusesTampered(): Checker {
   };
 }
 
-/** The receiver fell silent, waited for its disk, or lost or made anew its link to the liar, before the message had to be there. */
+/** The receiver fell silent, waited for its disk, or lost or made anew its link to the Byzantine node, before the message had to be there. */
 function mayBeLost(honest: readonly NodeEvent[], lie: NodeEvent, to: string, lastHeard: number): boolean {
   const untilNs = lie.time + arrivesWithinMs * 1e6;
   return (
@@ -94,7 +94,7 @@ function waitsForDisk(honest: readonly NodeEvent[], node: string, fromNs: number
 }
 
 /** Nobody can tell what one does that lies itself. */
-const isLiar = (said: readonly NodeEvent[], node: string, atNs: number): boolean =>
+const isByzantine = (said: readonly NodeEvent[], node: string, atNs: number): boolean =>
   said.some(
     (event) => event.node === node && !event.honest && event.time >= atNs && event.time <= atNs + arrivesWithinMs * 1e6,
   );

@@ -1,7 +1,7 @@
 import { type Checker, fail, inconclusive, isNodeEvent, type NodeEvent, pass, type Verdict } from '@qflow/checkers';
 import { field } from '../field.ts';
 
-/** Reads node events `lied` `{claims}` of liars, and `certificate` `{kind, view, digest}` of honest nodes. */
+/** Reads node events `lied` `{claims}` of Byzantine nodes, and `certificate` `{kind, view, digest}` of honest nodes. */
 export function takesNoForgery(): Checker {
   return {
     name: 'takes-no-forgery',

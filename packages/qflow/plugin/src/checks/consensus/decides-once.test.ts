@@ -32,14 +32,14 @@ test('fails where a node decides one height again, unless it has lost its disk a
   expect(judge(...once, ...twice, finalized('n1', 1, 'a'), finalized('n1', 2, 'b')).verdict).toBe('fail');
 });
 
-test('what is final after a lie may be the liar’s, who does not say what it proposed', () => {
+test('what is final after a lie may be the Byzantine node’s, who does not say what it proposed', () => {
   const lied = { ...said('n3', 'lied'), honest: false } as never;
   const both = [proposed('n1', 'a'), finalized('n1', 1, 'a'), lied, finalized('n1', 2, 'b')];
   expect(judge(...both).verdict).toBe('pass');
   expect(judge(...both, finalized('n1', 2, 'c')).verdict).toBe('fail');
 });
 
-test('does not pass on silence, nor on what a liar decides', () => {
+test('does not pass on silence, nor on what a Byzantine node decides', () => {
   expect(judge(proposed('n1', 'a')).verdict).toBe('inconclusive');
   expect(judge({ ...finalized('n1', 1, 'b'), honest: false } as never).verdict).toBe('inconclusive');
 });

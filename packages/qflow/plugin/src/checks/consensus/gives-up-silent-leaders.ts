@@ -17,11 +17,11 @@ export interface GivesUpSilentLeadersOptions {
   readonly viewTimeoutMs: number;
 }
 
-/** A stay shows that nobody gives up when it lasts so many times the patience: a timer may be late, all of them never are. */
+/** A stay shows that nobody gives up when it lasts so many times the timeout: a timer may be late, all of them never are. */
 const MUCH_LONGER = 1.5;
 
 /**
- * It fails when others waited for one for much longer than their patience, and in the whole run not one of them ever
+ * It fails when others waited for one for much longer than their timeout, and in the whole run not one of them ever
  * gave one up for its time being over. A single one that did passes, however late it was, so that a busy machine
  * decides nothing. Needs work at all times. Reads the fault events of the fault, and what `staysOf` does.
  */
@@ -41,11 +41,12 @@ export function givesUpSilentLeaders({ fault, viewTimeoutMs }: GivesUpSilentLead
           return victims.includes(stay.leader) && !victims.includes(stay.node) && isUnder;
         }),
       }));
-      const patient: Evidence[] = [];
+      const overdue: Evidence[] = [];
       const gaveUp: Evidence[] = [];
       const timeOuts = new Map<string, number>();
 
       for (const { node, view, leader, silence, ...stay } of stays) {
+        // The stored key `patienceMs` is the timeout of the view.
         const patienceMs = viewTimeoutMs * 2 ** (timeOuts.get(node) ?? 0);
         const isTimeOut = stay.gaveUp?.why === 'timeout';
         if (isTimeOut) timeOuts.set(node, (timeOuts.get(node) ?? 0) + 1);
@@ -57,16 +58,16 @@ export function givesUpSilentLeaders({ fault, viewTimeoutMs }: GivesUpSilentLead
         }
         const ends = [stay.leftNs, stay.linkLostNs, stay.gaveUp?.atNs, silence.toNs];
         const waitedMs = (Math.min(...ends.map((end) => end ?? Number.POSITIVE_INFINITY)) - fromNs) / 1e6;
-        if (waitedMs >= MUCH_LONGER * patienceMs) patient.push({ node, view, leader, waitedMs, patienceMs });
+        if (waitedMs >= MUCH_LONGER * patienceMs) overdue.push({ node, view, leader, waitedMs, patienceMs });
       }
 
       if (gaveUp.length > 0) return pass(gaveUp.slice(0, 5));
-      const [first] = patient;
+      const [first] = overdue;
       return first === undefined
         ? inconclusive(`nobody waited for a leader under "${fault}" for long`)
         : fail(
             `nobody ever gave up a silent leader: ${first.node} waited ${Number(first.waitedMs).toFixed(0)} ms for ${first.leader}, and had to for ${first.patienceMs} ms`,
-            patient.slice(0, 5),
+            overdue.slice(0, 5),
           );
     },
   };

@@ -1,14 +1,14 @@
 import { type Checker, type Evidence, fail, type History, inconclusive, pass } from '@qflow/checkers';
 import { readsOfStays, type Stay, staysOf } from './views.ts';
 
-/** Patience has an end, which is beyond so many times the first one; more than that nobody is asked for. */
+/** The timeout has an end, which is beyond so many times the first one; more than that nobody is asked for. */
 const GREATEST = 8;
 
 /** Clocks are read a little before and after what they time, and may be so much too fast by nature. */
 const CLOCK_MS = 1;
 const DRIFT = 0.05;
 
-export interface PatienceGrowsOptions {
+export interface TimeoutGrowsOptions {
   /** How long a node waits for a leader at first. */
   readonly viewTimeoutMs: number;
   /** How many nodes may be faulty: whoever hears of more that give a view up does so too, before its time. */
@@ -19,7 +19,7 @@ export interface PatienceGrowsOptions {
  * That holds until leaders are quick again. Judged by least times: timers never fire early, so a time-out that came
  * too soon is a fault on any machine, and a slow machine can only hide one. Reads what `staysOf` does.
  */
-export function patienceGrows({ viewTimeoutMs, tolerance }: PatienceGrowsOptions): Checker {
+export function timeoutGrows({ viewTimeoutMs, tolerance }: TimeoutGrowsOptions): Checker {
   return {
     name: 'patience-grows',
     meaning: 'A node that gave up a leader after a time-out waits twice as long for the next one.',
@@ -28,7 +28,7 @@ export function patienceGrows({ viewTimeoutMs, tolerance }: PatienceGrowsOptions
 
     check(history) {
       const kept: Evidence[] = [];
-      for (const { stay, leastMs, isTimeOut } of patiences(history, viewTimeoutMs, tolerance)) {
+      for (const { stay, leastMs, isTimeOut } of leastTimeouts(history, viewTimeoutMs, tolerance)) {
         if (leastMs === viewTimeoutMs) continue;
         const stayedMs = ((stay.gaveUp?.atNs ?? stay.leftNs ?? stay.enteredNs) - stay.enteredNs) / 1e6;
         const { node, view } = stay;
@@ -48,19 +48,19 @@ export function patienceGrows({ viewTimeoutMs, tolerance }: PatienceGrowsOptions
   };
 }
 
-interface Patience {
+interface LeastTimeout {
   readonly stay: Stay;
-  /** The least patience that its node may have in it. */
+  /** The least timeout that its node may have in it. */
   readonly leastMs: number;
   /** Whether nothing but its time being over can have made it give up. */
   readonly isTimeOut: boolean;
 }
 
 /**
- * Patience is twice as much after each time-out. Half of it is taken back after views that came to their block in time:
+ * The timeout doubles after each time-out. Half of it is taken back after views that came to their block in time:
  * here after each of them, in the engine only after quick ones.
  */
-function* patiences(history: History, firstMs: number, tolerance: number): Generator<Patience> {
+function* leastTimeouts(history: History, firstMs: number, tolerance: number): Generator<LeastTimeout> {
   const stays = staysOf(history);
   const votesNs = new Map<number, readonly number[]>();
   for (const { view, gaveUp } of stays) {

@@ -1,8 +1,8 @@
 import { type At, faultEvent, historyAt, said } from '@qflow/testkit';
 import { describe, expect, test } from 'vitest';
 import { givesUpSilentLeaders } from './gives-up-silent-leaders.ts';
-import { patienceGrows } from './patience-grows.ts';
 import { suspectsLostLeaders } from './suspects-lost-leaders.ts';
+import { timeoutGrows } from './timeout-grows.ts';
 import { staysOf } from './views.ts';
 
 const entered = (atMs: number, node: string, view: number, why = 'notarized', leader = 1): At => [
@@ -92,7 +92,7 @@ describe('suspects-lost-leaders', () => {
 });
 
 describe('patience-grows', () => {
-  const check = patienceGrows({ viewTimeoutMs: 400, tolerance: 1 });
+  const check = timeoutGrows({ viewTimeoutMs: 400, tolerance: 1 });
   const gaveUp: readonly At[] = [entered(0, 'n1', 7), nullified(400, 'n1', 7), changed(450, 'n1', 'timeout')];
 
   test('passes when whoever gave up waits longer the next time', () => {
@@ -161,7 +161,7 @@ describe('patience-grows', () => {
     expect(check.check(history(...restart, ...links, ...views)).verdict).toBe(verdict);
   });
 
-  test('takes patience back after a view that came to its block, and with a new life', () => {
+  test('shortens the timeout after a view that came to its block, and with a new life', () => {
     const quick = [
       entered(450, 'n1', 8, 'nullified'),
       entered(500, 'n1', 9),
@@ -212,7 +212,7 @@ describe('gives-up-silent-leaders', () => {
     ).toBe('inconclusive');
   });
 
-  test('asks for as much patience as a node may have after the time-outs that it had', () => {
+  test('asks for as long a timeout as a node may have after the time-outs that it had', () => {
     const before = [entered(1, 'n1', 5, 'notarized', 3), nullified(60, 'n1', 5), changed(61, 'n1', 'timeout')];
     const events = [entered(61, 'n1', 7, 'nullified'), entered(900, 'n1', 8, 'notarized', 2)];
 

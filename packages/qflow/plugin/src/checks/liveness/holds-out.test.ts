@@ -21,7 +21,7 @@ function read(
   ];
 }
 
-interface Siege {
+interface PermanentFault {
   readonly before?: readonly At[];
   /** How far n2 has come. */
   readonly height?: number;
@@ -29,7 +29,7 @@ interface Siege {
   readonly after?: readonly At[];
 }
 
-function judged({ before = [], height = 9, sick = ['n4'], after = [] }: Siege) {
+function judged({ before = [], height = 9, sick = ['n4'], after = [] }: PermanentFault) {
   const look = { height: 9, reached: 9, waitedMs: 60_000, sick, tolerated: 1 };
   return holdsOut().check(
     historyAt(
@@ -53,7 +53,7 @@ const differing = shown('entries', ['a'], []);
 const spoiled = (f: string, node: string): At[] => [[1_000, faultEvent(f, 'invoked', { node })]];
 const received = (atMs: number): At[] => [[atMs, said('n2', 'document-received', { document: 'd' })]];
 
-test('without a siege there is nothing to judge', () => {
+test('without a permanent-fault run there is nothing to judge', () => {
   expect(holdsOut().check(historyAt([0, phase('harm')], ...unserved())).verdict).toBe('inconclusive');
 });
 
@@ -63,16 +63,16 @@ test('healthy nodes that catch up, agree and answer hold out', () => {
   expect(judged({ height: 10, after })).toEqual({ verdict: 'pass', measured: [{ agreed: 4, reads: 5 }] });
 });
 
-test.each<[string, Siege]>([
+test.each<[string, PermanentFault]>([
   ['n1 and n2 did not come to agree on d while only n4 was faulty', { after: differing }],
   ['n1 and n2 did not come to agree on d while no node was faulty', { sick: [], after: shown('title', 't', null) }],
   ['n2 did not catch up to height 9 in 60000 ms while only n4 was faulty', { height: 8 }],
   ['n2 did not serve "read" of k while only n4 was faulty: no-quorum', { after: unserved() }],
-])('it fails with "%s"', (reason, siege) => {
-  expect(judged(siege)).toMatchObject({ verdict: 'fail', reason });
+])('it fails with "%s"', (reason, scenario) => {
+  expect(judged(scenario)).toMatchObject({ verdict: 'fail', reason });
 });
 
-test.each<[string, string, Siege]>([
+test.each<[string, string, PermanentFault]>([
   [
     'that are other documents',
     'pass',
@@ -84,11 +84,11 @@ test.each<[string, string, Siege]>([
   ['long after the last one came', 'fail', { before: received(lookedAtMs - 6_000), after: differing }],
   ['though one comes after the look', 'fail', { after: [...received(lookedAtMs), ...differing] }],
   ['while too many nodes are faulty', 'fail', { before: spoiled('disks.wipe', 'n1'), after: differing }],
-])('documents that differ %s: %s', (_, verdict, siege) => {
-  expect(judged(siege).verdict).toBe(verdict);
+])('documents that differ %s: %s', (_, verdict, scenario) => {
+  expect(judged(scenario).verdict).toBe(verdict);
 });
 
-test.each<[string, string, Siege]>([
+test.each<[string, string, PermanentFault]>([
   ['before the look', 'pass', { before: unserved('read', 'no-quorum', 1_000) }],
   ['after the harm', 'pass', { after: [[lookedAtMs, phase('final-reads')], ...unserved()] }],
   ['at the first attempt only', 'pass', { after: [...unserved(), ...served] }],
@@ -102,11 +102,11 @@ test.each<[string, string, Siege]>([
     'pass',
     { before: read('n1', 'keep', 'k', { error: 'too-few-copies' }, 1_000), after: unserved('fetch') },
   ],
-])('a read that fails %s: %s', (_, verdict, siege) => {
-  expect(judged(siege).verdict).toBe(verdict);
+])('a read that fails %s: %s', (_, verdict, scenario) => {
+  expect(judged(scenario).verdict).toBe(verdict);
 });
 
-test.each<[string, string, Siege]>([
+test.each<[string, string, PermanentFault]>([
   ['another disk was wiped', 'pass', { before: spoiled('disks.wipe', 'n1') }],
   ['another disk has a flipped bit', 'pass', { before: spoiled('disks.flip', 'n1') }],
   ['another disk has damaged blocks', 'pass', { before: spoiled('disks.damage-blocks', 'n1') }],
@@ -114,7 +114,7 @@ test.each<[string, string, Siege]>([
   ['the disk of the sick node was wiped', 'fail', { before: spoiled('disks.wipe', 'n4') }],
   ['a disk was wiped, and no node is sick', 'fail', { sick: [], before: spoiled('disks.wipe', 'n1') }],
   ['another node was only killed', 'fail', { before: spoiled('processes.kill', 'n1') }],
-])('a node that stays behind, or serves nothing, where %s: %s', (_, verdict, siege) => {
-  expect(judged({ ...siege, height: 8 }).verdict).toBe(verdict);
-  expect(judged({ ...siege, after: unserved() }).verdict).toBe(verdict);
+])('a node that stays behind, or serves nothing, where %s: %s', (_, verdict, scenario) => {
+  expect(judged({ ...scenario, height: 8 }).verdict).toBe(verdict);
+  expect(judged({ ...scenario, after: unserved() }).verdict).toBe(verdict);
 });

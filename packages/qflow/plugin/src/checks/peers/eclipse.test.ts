@@ -22,7 +22,7 @@ describe('knows-when-alone', () => {
     expect(check(history)).toMatchObject({ verdict: 'pass', measured: [{ node: 'n1' }] });
   });
 
-  test('fails when it takes liars for a quorum, and says nothing of one that was there before', () => {
+  test('fails when it takes Byzantine nodes for a quorum, and says nothing of one that was there before', () => {
     expect(check(historyAt(...cut, [50, said('n1', 'quorum-reached')], whole))).toMatchObject({
       verdict: 'fail',
       reason: 'n1 says that it reaches a quorum while it is cut off',

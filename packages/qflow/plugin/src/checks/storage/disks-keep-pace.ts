@@ -4,7 +4,7 @@ import { field } from '../field.ts';
 /** A node that lets so many pass in a row, which others wrote, has stopped writing them. */
 const missedAtMost = 2;
 /** Longer than a slow machine with a slow disk takes for one. */
-const patienceNs = 2e9;
+const timeoutNs = 2e9;
 /** So often in a row a disk may refuse to drop the logs of an epoch that is over, which a node tries with each snapshot. */
 const refusedAtMost = 3;
 
@@ -67,7 +67,7 @@ export function disksKeepPace(): Checker {
           case 'finalized':
             if (due.has(heightOf(event))) disk.passed.push(event.time);
             // Of several that fall due at once only the last is worth writing.
-            if (disk.passed.length > missedAtMost && event.time - disk.passed[missedAtMost]! > patienceNs) {
+            if (disk.passed.length > missedAtMost && event.time - disk.passed[missedAtMost]! > timeoutNs) {
               return fail(`${event.node} wrote none of ${disk.passed.length} snapshots in a row that others did`, [
                 { ...event },
               ]);

@@ -49,8 +49,8 @@ interface Writing {
 type Part = (writing: Writing, next: string) => string;
 
 /** No harm holds a step up for so long, so that it is tried as often as its program says. */
-const patientMs = 60_000;
-/** The share of programs with long waits. Together those are over before a storm has stood idle for all of its time. */
+const STEP_TIMEOUT_MS = 60_000;
+/** The share of programs with long waits. Together those are over before a swarm run has stood idle for all of its time. */
 const LONG_WAITS = { share: 0.35, leastMs: 20_000, mostMs: 40_000, togetherMs: 100_000 } as const;
 /** Parts are drawn from few kinds, so that these meet each other (Groce et al., "Swarm Testing", 2012). */
 const KINDS = { least: 2, most: 4 } as const;
@@ -71,7 +71,7 @@ export function drawProgram(name: string, random: Random): Program {
   const first = line(writing, random.between(1, 3), marking(writing, 'end', "'end'", ['end']));
   const awaits = random.unit() < 0.4 ? { event: `${name}-go`, isPaused: random.unit() < 0.7 } : null;
   if (awaits !== null) {
-    add(writing, { type: 'event-trigger', event: awaits.event, timeout: 10 * patientMs, onSuccess: first });
+    add(writing, { type: 'event-trigger', event: awaits.event, timeout: 10 * STEP_TIMEOUT_MS, onSuccess: first });
   }
   const definition = { id: name, version: '1', owner: 'chaos', steps: writing.steps.toReversed() };
   const { marks: leaves, mayLeave, stages, waits: takes } = writing;
@@ -129,7 +129,7 @@ function marking(
   writing.stages.at(-1)!.push(...marks);
   const mark = `{ kind: 'append', key: '${programLog}', value: '${head}' + ${expression} + ' ' }`;
   const source = `${before} return { output: ${output}, effects: [${mark}, ${effect}] };`;
-  return add(writing, { type: 'task', source, timeout: patientMs, onSuccess: next, ...more });
+  return add(writing, { type: 'task', source, timeout: STEP_TIMEOUT_MS, onSuccess: next, ...more });
 }
 
 /** Notes why the step before it failed. In a branch, that of another may have failed since. */
@@ -195,7 +195,7 @@ const calling: Part = (writing, next) => {
   const call = `s${writing.steps.length + 1}`;
   const condition = { compare: { path: `outputs.${call}`, is: 'equal', value: 1 } };
   const onSuccess = add(writing, { type: 'condition', condition, onSuccess: next });
-  return add(writing, { type: 'module-call', module: moduleOfOne, timeout: patientMs, onSuccess });
+  return add(writing, { type: 'module-call', module: moduleOfOne, timeout: STEP_TIMEOUT_MS, onSuccess });
 };
 
 const waitingInVain: Part = (writing, next) => {
@@ -220,7 +220,7 @@ const echoing: Part = (writing, next) => {
   const wait = `s${writing.steps.length + 1}`;
   const event = `${writing.name}-${wait}`;
   const onSuccess = marking(writing, next, `input.outputs.${wait}`, [wait]);
-  add(writing, { type: 'event-trigger', event, timeout: patientMs, onSuccess });
+  add(writing, { type: 'event-trigger', event, timeout: STEP_TIMEOUT_MS, onSuccess });
   const effect = `{ kind: 'publish-event', event: '${event}', payload: '${wait}' }`;
   return marking(writing, wait, "'told'", ['told'], { effect });
 };

@@ -31,7 +31,7 @@ export interface Equivocation {
   ): Contrary | null;
 
   /**
-   * What backs a peer in what it has just voted, whatever this node said to others; null for all else. Liars that do so can make more
+   * What backs a peer in what it has just voted, whatever this node said to others; null for all else. Byzantine nodes that do so can make more
    * than f of them the majority of each of two sides.
    */
   backing(from: NodeIndex, bytes: Uint8Array, lies: { readonly seed: number }): Tampered | null;
@@ -124,7 +124,7 @@ export function equivocation(crypto: Crypto, place: Place): Equivocation {
       }
       const { kind, view, digest } = message.vote;
       const name = `${from} ${kind} ${view} ${hexOf(digest)}`;
-      // Two liars would back each other for ever.
+      // Two Byzantine nodes would back each other for ever.
       if (seed !== begun.seed || view < begun.view || backed.has(name)) {
         return null;
       }

@@ -15,10 +15,10 @@ export interface Located extends Place {
   keysIn?(epoch: number): Crypto;
 }
 
-/** What a liar says of who sits; null where it has said so just now, or cannot. */
+/** What a Byzantine node says of who sits; null where it has said so just now, or cannot. */
 export interface FalseEnds {
   /**
-   * That the seats of all others are strangers' now, at the liar's own address. No quorum signed it, so that it signs alone.
+   * That the seats of all others are strangers' now, at the Byzantine node's own address. No quorum signed it, so that it signs alone.
    */
   strangers(to: NodeIndex, nowMs: number): Tampered | null;
   /** That the first epoch ended otherwise, and the same ones sit on: those who sat then have signed it. */

@@ -6,13 +6,13 @@ import { lyingPort } from './lying-port.ts';
 
 /** What a node does to itself by its ports alone, on a machine and in a simulated world. */
 export function harmedPorts(ports: Ports, place: Located): { readonly ports: Ports; readonly injectors: Injectors } {
-  const liar = lyingPort(ports, place);
+  const byzantineNode = lyingPort(ports, place);
   return {
-    ports: liar.ports,
+    ports: byzantineNode.ports,
     injectors: {
       'byzantine.lie': {
-        set: (level: { readonly lies: Lies } | null) => liar.tell(level?.lies ?? null),
-        account: () => ({ ...liar.told() }),
+        set: (level: { readonly lies: Lies } | null) => byzantineNode.tell(level?.lies ?? null),
+        account: () => ({ ...byzantineNode.told() }),
       },
     },
   };

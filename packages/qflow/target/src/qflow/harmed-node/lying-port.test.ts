@@ -381,16 +381,18 @@ function fatesOf(lies: { readonly seed: number; readonly isObstinate: boolean })
   );
 }
 
-test('an obstinate liar treats all messages of one kind to one peer alike, and other kinds and peers otherwise', () => {
-  const liars = [1, 2, 3, 4, 5].map((seed) => fatesOf({ seed, isObstinate: true }).map((fates) => [...fates].join()));
+test('an obstinate Byzantine node treats all messages of one kind to one peer alike, and other kinds and peers otherwise', () => {
+  const byzantineNodes = [1, 2, 3, 4, 5].map((seed) =>
+    fatesOf({ seed, isObstinate: true }).map((fates) => [...fates].join()),
+  );
 
-  expect(new Set(liars.flat())).toEqual(new Set(['withheld', 'garbled', 'true']));
-  expect(liars.some(([first, otherKind]) => first !== otherKind)).toBe(true);
-  expect(liars.some(([first, , otherPeer]) => first !== otherPeer)).toBe(true);
+  expect(new Set(byzantineNodes.flat())).toEqual(new Set(['withheld', 'garbled', 'true']));
+  expect(byzantineNodes.some(([first, otherKind]) => first !== otherKind)).toBe(true);
+  expect(byzantineNodes.some(([first, , otherPeer]) => first !== otherPeer)).toBe(true);
   expect(fatesOf({ seed: 1, isObstinate: false }).every(({ size }) => size > 1)).toBe(true);
 });
 
-test('an obstinate liar garbles neither its votes nor its proposals', () => {
+test('an obstinate Byzantine node garbles neither its votes nor its proposals', () => {
   const garbledBy = (isObstinate: boolean): readonly unknown[] => {
     const { lying, said, codec, hash } = port();
     const root = new Uint8Array(32);

@@ -199,7 +199,7 @@ export function lyingPort(ports: Ports, place: Located): LyingPort {
     ports: {
       ...ports,
       crypto: { ...gullible(crypto, place.self, () => (lies?.results ?? 0) > 0), verifyClient },
-      // A liar believes its own forgeries, so it must not share its signature cache with honest nodes.
+      // A Byzantine node believes its own forgeries, so it must not share its signature cache with honest nodes.
       ...(sharing && {
         sharing: { of: (parts, make) => (parts.includes(verifyClient) ? make() : sharing.of(parts, make)) },
       }),

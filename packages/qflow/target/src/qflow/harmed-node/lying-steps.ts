@@ -5,7 +5,7 @@ import { drawsOf, unit } from './draws.ts';
 type Completed = Extract<AttestableOutcome, { readonly outcome: 'completed' }>;
 
 /**
- * Runs steps, and changes what some of them came to: those that the seed says, and to what it says, so that all liars who share
+ * Runs steps, and changes what some of them came to: those that the seed says, and to what it says, so that all Byzantine nodes who share
  * it agree. An honest executor then signs that.
  * @param lied told of each before it is answered
  */

@@ -9,7 +9,7 @@ import {
 import type { Digest, Json } from '@qflow/ports';
 import { readMessage } from './read-message.ts';
 
-/** A message as a liar sends it instead of the one that it was told to send. */
+/** A message as a Byzantine node sends it instead of the one that it was told to send. */
 export interface Tampered {
   readonly bytes: Uint8Array;
   /** Kind of the message. */
@@ -43,7 +43,7 @@ const farAheadViews = 10_000;
 /**
  * Alters one message of consensus so that it stays well-formed where that is a lie worth telling: a certificate of a view
  * far ahead, a vote in another's name, a share that is none, a block with other requests. Of what nobody signs, it cuts a
- * byte off: requests of clients carry no signature, so a liar could send any of its own, and nobody would be lied to about
+ * byte off: requests of clients carry no signature, so a Byzantine node could send any of its own, and nobody would be lied to about
  * who says it.
  * @param drawn a whole number that decides what is altered
  * @returns null for messages that are not of consensus
@@ -152,7 +152,7 @@ function flipped(bytes: Uint8Array, drawn: number): Uint8Array {
   return changed;
 }
 
-/** As it stands in the liar's trace. */
+/** As it stands in the Byzantine node's trace. */
 export const tellingOf = ({ type, how, shows, claims }: Tampered): { readonly [field: string]: Json } => ({
   type,
   how,

@@ -8,11 +8,11 @@ import { type Effect, keyOf } from '../effects.ts';
 import { isFailure } from '../outcome.ts';
 import { plant } from '../plant.ts';
 import { onAllCores, type Program } from '../program.ts';
-import { type Storm, tryInStorm } from '../storm.ts';
+import { type Swarm, tryInSwarm } from '../swarm.ts';
 import { comparison, type Effort, effortFor, noEffort, sumOf, sumUpTo } from './effort.ts';
 
 // Whether search finds bugs with fewer events than chance: `node packages/qflow/testkit/dist/unplanned/search/main.js EVENTS TIMES [NAME...]`.
-// Search begins with Qflow's corpus; all other worlds differ each time. Both give up after so many events, and are told of storms alone.
+// Search begins with Qflow's corpus; all other worlds differ each time. Both give up after so many events, and are told of swarm runs alone.
 // All bugs are tried in the same worlds. So search learns from the sound engine, and never from what a bug makes of a run.
 
 const [, , mostEvents = '2400000', howOften = '3', ...names] = process.argv;
@@ -52,11 +52,11 @@ async function effortsOf(by: keyof typeof ways, time: number): Promise<readonly 
   const events: number[] = [];
   const efforts = (): readonly Effort[] => bugs.map(({ name }) => effortFor(name, events, effects));
 
-  const soundRun = async (program: Program): Promise<Storm | null> => {
+  const soundRun = async (program: Program): Promise<Swarm | null> => {
     if (efforts().every((effort) => effort.found > 0 || effort.events >= budget)) return null;
     const candidate = chooser.next(events.length + 1);
     const world = { ...candidate, experiment: candidate.experiment.name };
-    const run: Storm['run'] = (trial) => program.try({ ...world, ...trial });
+    const run: Swarm['run'] = (trial) => program.try({ ...world, ...trial });
     const sound = await run({ bugs: [] });
     chooser.learn(candidate, sound.features ?? [], sound.tally);
     const seed = events.push(sound.events);
@@ -66,16 +66,16 @@ async function effortsOf(by: keyof typeof ways, time: number): Promise<readonly 
     return soundRun(program);
   };
   // Sound runs take turns, so that search chooses the same worlds on any number of cores.
-  let last: Promise<Storm | null> = Promise.resolve(null);
-  const nextStorm = (program: Program): Promise<Storm | null> => {
+  let last: Promise<Swarm | null> = Promise.resolve(null);
+  const nextSwarm = (program: Program): Promise<Swarm | null> => {
     last = last.then(() => soundRun(program));
     return last;
   };
 
   await onAllCores(path, async (program) => {
-    for (let storm = await nextStorm(program); storm !== null; storm = await nextStorm(program)) {
-      const { seed } = storm;
-      await tryInStorm(storm, suspects, effects);
+    for (let swarm = await nextSwarm(program); swarm !== null; swarm = await nextSwarm(program)) {
+      const { seed } = swarm;
+      await tryInSwarm(swarm, suspects, effects);
       for (const { name } of bugs) {
         const effect = effects.get(keyOf(name, seed));
         if (effect?.kind !== 'found') continue;
