@@ -8,7 +8,9 @@ test.each(['nodes/leader-failure', 'storage/power-failure'])('a target may not r
   const system = { target, experiments: [{ ...experiments[0]!, name }] };
   const registry = builtIn.registry.with({ name: 'mine', targets: { mine: () => system } });
 
-  expect(() => registeredTarget('mine', { ...builtIn, registry })).toThrow(`repeats the experiment "${name}"; rename it`);
+  expect(() => registeredTarget('mine', { ...builtIn, registry })).toThrow(
+    `repeats the experiment "${name}"; rename it`,
+  );
 });
 
 test('no built-in target repeats a name', () => {
