@@ -5,9 +5,10 @@ import { protocols } from '@qflow/protocols';
 import { expect, test } from 'vitest';
 import { root } from '../workspaces.ts';
 
-/** Tests and their rigs try Qflow's faults too. Readers of released formats must keep the stored names. */
-const exempt = /\.test\.ts$|(^|\/)(compliance|testing)\/|(^|\/)released-[\w-]+\.ts$/;
-const readsReleasedFormat = /^const released[A-Z]/;
+/** Tests and their rigs try Qflow's faults too. Migrations must keep the stored names. */
+const exempt = /\.test\.ts$|(^|\/)(compliance|testing)\/|(^|\/)migrate\.ts$/;
+/** Stored seeds depend on this name. */
+const storedStream = "stream('liar')";
 
 const terms =
   /\b(seats?|witness(es)?|run ?aways?|liars?|lying|ledger|genesis|validators?|quarantined?|of (a )?flows?)\b/;
@@ -40,7 +41,7 @@ function linesOf(place: string, isWanted: (line: string) => boolean): readonly s
 }
 
 test.each(['core', 'host', 'environments'])('%s names nothing that only Qflow has', (place) => {
-  const found = linesOf(place, (line) => namesQflow(line) && !readsReleasedFormat.test(line));
+  const found = linesOf(place, (line) => namesQflow(line.replace(storedStream, '')));
 
   expect(found, 'move these to packages/qflow/plugin').toEqual([]);
 });

@@ -15,6 +15,8 @@ const faultsByKind: ReadonlyMap<unknown, string> = new Map([
 /** Translates the undo of a journal's line into today's form. Uses no schema, since the watchdog loads no library. */
 export function migrateUndo(stored: object): object {
   const { undo, node, rule, owner, file, ...rest } = stored as Readonly<Record<string, unknown>>;
+  // Journals of later releases may hold this undo without `endsWithCluster`.
+  if (undo === 'lift' && rest.harm === 'steps.run-away') return { ...stored, endsWithCluster: true };
   const harm = faultsByKind.get(undo);
   if (harm === undefined) return stored;
   // A file of 0.1.0 holds one fault and no JSON. An undo without `harm` removes the whole file.

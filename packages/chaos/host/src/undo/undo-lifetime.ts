@@ -4,7 +4,7 @@ import { isIdentity } from './run-records.ts';
 import { processUndoIn } from './undo-executors.ts';
 
 /** Faults that exist only inside the cluster's processes or the framework. */
-const faultsInsideCluster = /^(links\..+|processes\.slow|disks\.flip|steps\.run-away)$/;
+const faultsInsideCluster = /^(links\..+|processes\.slow|disks\.flip)$/;
 
 /**
  * Whether the fault of this entry is gone, once the cluster's processes are verified to be ended or restored.
