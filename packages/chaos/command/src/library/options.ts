@@ -66,7 +66,7 @@ const unchecked = [
   'place',
   'runId',
   'version',
-  'lever',
+  'killSwitch',
   'strict',
   'replayFlags',
   'elsewhere',
@@ -82,7 +82,7 @@ const unchecked = [
 export function validate(options: ChaosOptions): void {
   const issue = checked.safeParse(options).error?.issues[0];
   if (issue !== undefined) throw new Misuse('options', `${['options', ...issue.path].join('.')} ${issue.message}`);
-  const wired = (['lever', 'version'] as const).find(
+  const wired = (['killSwitch', 'version'] as const).find(
     (key) => options[key] !== undefined && options.place === undefined,
   );
   if (wired !== undefined) throw new Misuse(wired, `options.${wired} applies only with options.place; leave it out`);
@@ -100,21 +100,3 @@ export function settingsOf(options: ChaosOptions): ChaosTestConfig {
   };
   return resolveSettings({ file: { path: 'options', settings } });
 }
-
-/** Whether the caller has wired the run by hand, as earlier releases demanded. Such options are used as they are. */
-export const isComplete = (options: ChaosOptions): boolean =>
-  Object(options).baseline === undefined &&
-  z
-    .object({
-      environment: z.object({}),
-      target: z.object({ name: z.string() }),
-      settings: z.object({
-        failureRate: z.number(),
-        intensity: z.number(),
-        safetyChecks: z.boolean(),
-        autoRecovery: z.boolean(),
-      }),
-      seed: z.number(),
-      runId: z.string(),
-    })
-    .safeParse(options).success;

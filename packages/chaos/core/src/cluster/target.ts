@@ -9,7 +9,6 @@ import type { PreparedFirstStart } from './first-start.ts';
 import type { Capability } from './harms/table.ts';
 import type { Terms } from './promises.ts';
 import type { HistoryRecorder } from './recorder.ts';
-import type { ReleasedCommandFields } from './released-fields.ts';
 import type { NodeSelection } from './selection.ts';
 import type { Service } from './services.ts';
 
@@ -48,7 +47,7 @@ export interface Target extends Terms {
   readonly reports?: readonly string[];
   /** What messages between its nodes begin with, where the first byte tells their kinds apart. Absent: nobody knows. */
   readonly messages?: readonly number[];
-  /** Names of settings that a storm may turn. The system has to keep its promises with any of them, at any value. */
+  /** Names of settings that a swarm run may turn. The system has to keep its promises with any of them, at any value. */
   readonly knobs?: readonly string[];
   /** The JSON of a file that `explore --corpus` wrote: a search without a file of its own begins with these worlds. */
   corpus?(): Promise<unknown>;
@@ -230,7 +229,7 @@ export interface ClientRequest {
   endpoints(): readonly (string | null)[];
 }
 
-export interface CommandSpecification extends ReleasedCommandFields {
+export interface CommandSpecification {
   readonly executable: string;
   readonly arguments: readonly string[];
   readonly environment: Readonly<Record<string, string>>;

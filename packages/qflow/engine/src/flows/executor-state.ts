@@ -60,8 +60,6 @@ export interface ExecutorParts {
   readonly certificates: LegCertificates;
   /** Whether a validator takes no part: it is in quarantine. */
   sitsOut(node: NodeIndex): boolean;
-  /** Whether all nodes know legs that executors sign with keys of their own: the first release does not. */
-  areSignaturesKnown(): boolean;
 }
 
 /** Shares that say the same, signed alike. */
@@ -124,9 +122,9 @@ export type Due =
 export interface Executor extends ExecutorParts {
   readonly faults: number;
   /** What a leg is given before one more executor begins, while legs take no longer than they should. */
-  readonly leastPatienceMs: number;
+  readonly leastTimeoutMs: number;
   /** What it is given now. */
-  patienceMs: number;
+  currentTimeoutMs: number;
   /** What legs take, the faster ones counting for more. */
   usualMs: number;
   readonly resendMs: number;

@@ -2,8 +2,6 @@ import type { NodeIndex } from '@qflow/ports';
 import { accusedBy, type Evidence } from './evidence.ts';
 
 export interface AccuserParts {
-  /** Whether the ledgers of all but the accused understand it: nobody is safe for being the last of an old release. */
-  mayAccuse(seat: NodeIndex): boolean;
   /** Has an accusation ordered. False: it would change nothing any more. */
   submit(evidence: Evidence): boolean;
 }
@@ -11,16 +9,16 @@ export interface AccuserParts {
 /** Brings evidence that this node has come by into the ledger. */
 export interface Accuser {
   accuse(evidence: Evidence): void;
-  /** A block is final: what did not come through before is submitted again, since a liar may also flood. */
+  /** A block is final: what did not come through before is submitted again, since a Byzantine node may also flood. */
   onFinalized(): void;
 }
 
-export function createAccuser({ mayAccuse, submit }: AccuserParts): Accuser {
-  /** The first of each liar is enough. */
+export function createAccuser({ submit }: AccuserParts): Accuser {
+  /** The first of each Byzantine node is enough. */
   const pending = new Map<NodeIndex, Evidence>();
   const submitAll = (): void => {
     for (const [seat, evidence] of pending) {
-      if (mayAccuse(seat) && !submit(evidence)) {
+      if (!submit(evidence)) {
         pending.delete(seat);
       }
     }

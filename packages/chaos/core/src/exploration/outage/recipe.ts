@@ -6,9 +6,8 @@ import { pickGenerator } from '../../plugin/generators.ts';
 import type { Registry } from '../../plugin/registry.ts';
 import { drawConditions } from '../draw-conditions.ts';
 import type { DrawRequest } from '../request.ts';
-import { drawStormyWorld } from '../storm/draw-course.ts';
-import { drawMoment, one } from '../storm/weather.ts';
-import { THROUGHOUT_STREAM } from './released-streams.ts';
+import { drawSwarmWorld } from '../swarm/draw-course.ts';
+import { drawMoment, one } from '../swarm/weather.ts';
 
 /** One fault that comes again and again, each time at any node. */
 export interface Strand {
@@ -42,14 +41,15 @@ export function drawRecipe(
   const length = random.stream('strands').between(leastStrands, STRANDS.most);
   const conditions = drawConditions(experiment.cluster.nodes, experiment.harmMs, random);
   const strands = Array.from({ length }, (_, place) => drawStrand(target, registry, random.stream(`strand ${place}`)));
-  const lasting = random.stream(THROUGHOUT_STREAM);
+  // Stored seeds depend on this name.
+  const lasting = random.stream('liar');
   if (lasting.unit() < FAULTY_THROUGHOUT) {
     const fault = pickGenerator(registry.generators.throughout, lasting)(lasting, target.messages ?? []);
     strands[0] = { fault: { ...fault, nodes: one }, lastsMs: 2 * experiment.harmMs, restMs: 100 };
   }
   return {
     strands,
-    conditions: conditions && drawStormyWorld(conditions, target.knobs ?? [], random.stream('storm')),
+    conditions: conditions && drawSwarmWorld(conditions, target.knobs ?? [], random.stream('storm')),
     load: 0.4 + 0.6 * random.stream('load').unit(),
   };
 }

@@ -1,5 +1,4 @@
 import type { Observation } from '../../cluster/cluster.ts';
-import { digestsOf } from '../../cluster/released-observation.ts';
 import { policyOf } from '../../experiment/run-policy.ts';
 import { SUCCESS_TOLERANCE } from '../../metrics/outages.ts';
 import { NotSteady, type RecoveryOutcome, type Stage } from '../stage.ts';
@@ -122,7 +121,7 @@ export async function recovery(stage: Stage): Promise<void> {
     stage.recovery.isRecovered || 'served' in reachedAfterMs ? undefined : refusalHint(stage.history.soFar());
   if (hint !== undefined && !stage.recovery.isRecovered) stage.recovery = { ...stage.recovery, hint };
   // Late or not, what is read in the end says what is lost, and not what is still on its way.
-  const isVirtual = experiment.isStorm === true && cluster.fingerprint !== undefined;
+  const isVirtual = experiment.isSwarm === true && cluster.fingerprint !== undefined;
   const settledByMs = tookMs() + (isVirtual ? FOR_GOOD_MS : SETTLED_WITHIN_MS);
   while (missing !== null && tookMs() < settledByMs && caughtUp(await observed()) !== null) {
     await pause();
@@ -207,7 +206,10 @@ function apart(observations: readonly Observation[]): string | null {
   const busy = observations.find(({ underWay = 0 }) => underWay > 0);
   return (
     (busy === undefined ? null : `${busy.node.name} says that ${busy.underWay} are still under way`) ??
-    unlike(observations, (one, first) => one.height !== first.height || digestsDiffer(digestsOf(one), digestsOf(first)))
+    unlike(
+      observations,
+      (one, first) => one.height !== first.height || digestsDiffer(one.digests ?? {}, first.digests ?? {}),
+    )
   );
 }
 
@@ -228,7 +230,7 @@ const show = ({ height, condition, ...observed }: Observation): string =>
   [
     condition,
     height === undefined ? undefined : `at height ${height}`,
-    ...Object.entries(digestsOf(observed)).map(([part, digest]) => `with ${part} ${digest}`),
+    ...Object.entries(observed.digests ?? {}).map(([part, digest]) => `with ${part} ${digest}`),
   ]
     .filter((part) => part !== undefined)
     .join(' ');
