@@ -1,7 +1,6 @@
 import type { TracedCall } from '@qflow/core';
 import type { Noise } from '../instruments/effects/noise.ts';
-import type { Entry, Origin, Read, Reply, Scenario } from '../instruments/harness/entry.ts';
-import { pathOf } from '../instruments/harness/entry.ts';
+import { type Entry, type Origin, pathOf, type Read, type Reply, type Scenario } from '../instruments/harness/entry.ts';
 import type { Reference, Sampler } from '../instruments/harness/sampler.ts';
 import type { Words } from '../instruments/harness/words.ts';
 import type { Timer } from '../instruments/trace/timers.ts';

@@ -1,5 +1,4 @@
-import type { Step } from '../cases/steps.ts';
-import { type CallStep, hasCall } from '../cases/steps.ts';
+import { type CallStep, hasCall, type Step } from '../cases/steps.ts';
 import { type Call, isAmong, keyOf } from '../instruments/trace/call.ts';
 import { deadlockIn, faultedLane, isRace, type Occurrence } from './occurrence.ts';
 import { conditionOf } from './traits.ts';

@@ -1,7 +1,6 @@
 import type { Pairing } from '@qflow/core';
 import type { Case } from '../cases/case.ts';
-import type { Step } from '../cases/steps.ts';
-import { type CallStep, hasCall } from '../cases/steps.ts';
+import { type CallStep, hasCall, type Step } from '../cases/steps.ts';
 import type { Subject } from '../cases/subject.ts';
 import type { RuleName, Violation } from '../cases/violation.ts';
 import { pathOf } from '../instruments/harness/entry.ts';

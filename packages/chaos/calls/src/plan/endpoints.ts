@@ -1,8 +1,7 @@
 import { groupsOf, type NonEmpty } from '@qflow/core';
 import { withStars } from '../instruments/http/routes.ts';
 import { isSameTable } from '../instruments/trace/call.ts';
-import type { Exchange, Write } from './model/exchange.ts';
-import { isSuccess } from './model/exchange.ts';
+import { type Exchange, isSuccess, type Write } from './model/exchange.ts';
 import { mayOnlyQuery } from './model/invocation.ts';
 import type { UntestedReason } from './model/untested.ts';
 

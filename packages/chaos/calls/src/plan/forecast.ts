@@ -1,13 +1,11 @@
 import type { Application } from '@qflow/systems';
 import type { Sample } from '../instruments/harness/sampler.ts';
 import { kinds } from '../kinds/catalogue.ts';
-import type { Outline, Suite } from '../kinds/kind.ts';
-import { outlineOf } from '../kinds/kind.ts';
+import { type Outline, outlineOf, type Suite } from '../kinds/kind.ts';
 import type { PairOutline } from '../kinds/races/holds.ts';
 import { MOST_CROSS_TEST_PAIRS } from './cross-test-pairs.ts';
 import type { Job } from './jobs.ts';
-import type { Exchange } from './model/exchange.ts';
-import { isSuccess } from './model/exchange.ts';
+import { type Exchange, isSuccess } from './model/exchange.ts';
 import type { Paths } from './paths.ts';
 import type { Planner } from './planner.ts';
 

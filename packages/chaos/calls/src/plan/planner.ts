@@ -1,5 +1,4 @@
-import type { CaseResult, CaseSelection } from '@qflow/core';
-import { groupsOf } from '@qflow/core';
+import { type CaseResult, type CaseSelection, groupsOf } from '@qflow/core';
 import type { CaseSpec } from '../cases/case.ts';
 import { identitiesOf } from '../cases/case-id.ts';
 import type { CaseLog } from '../instruments/harness/case-log.ts';

@@ -1,4 +1,4 @@
-export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
+import { counted } from '@qflow/core';
 
 /** The first line of a run. @param observed such as `212 tests` */
 export const describeObserved = (observed: string, tookMs: number, writeEndpoints: number): string =>

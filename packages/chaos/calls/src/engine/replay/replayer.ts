@@ -5,8 +5,7 @@ import type { HttpRequest, HttpResponse } from '../../instruments/http/message.t
 import { writtenBy } from '../../plan/effects.ts';
 import type { Traffic } from '../../plan/endpoints.ts';
 import { isDeletion } from '../../plan/model/endpoint-names.ts';
-import type { Exchange, Verdict } from '../../plan/model/exchange.ts';
-import { verdictOf } from '../../plan/model/exchange.ts';
+import { type Exchange, type Verdict, verdictOf } from '../../plan/model/exchange.ts';
 import { addressOfRead, fieldsOf, type Invocation, lacksResponse } from '../../plan/model/invocation.ts';
 import { idsIn, withNewIds } from '../../plan/model/new-ids.ts';
 import { withRetryJob } from '../entries/deliveries.ts';

@@ -4,8 +4,7 @@ import { alone, type Entry, NotServed, type Read } from '../../instruments/harne
 import { callsOf } from '../../instruments/harness/sampler.ts';
 import { hasData, queriesOf } from '../../instruments/trace/call.ts';
 import type { Outline } from '../../kinds/kind.ts';
-import type { Exchange, Write } from '../../plan/model/exchange.ts';
-import { isSuccess } from '../../plan/model/exchange.ts';
+import { type Exchange, isSuccess, type Write } from '../../plan/model/exchange.ts';
 import { byRelevance, COPIES, type Copy, followUpsIn, type RequestPair } from '../../plan/request-pairs.ts';
 import { controlReplays } from './controls.ts';
 import type { Replayable } from './replayable.ts';

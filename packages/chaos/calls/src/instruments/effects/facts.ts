@@ -1,5 +1,4 @@
-import type { CallProtocol } from '@qflow/core';
-import { groupsOf } from '@qflow/core';
+import { type CallProtocol, groupsOf } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
 import { KEYLESS, type RowTraits } from '@qflow/protocols/readers';
 import type { Change, ForeignKey } from '../state/stores.ts';

@@ -1,7 +1,6 @@
 import { type Fact, STEP } from '../effects/facts.ts';
 import { columnName } from '../effects/names.ts';
-import type { Entry, Read, Scenario, Written } from './entry.ts';
-import { isRecordedWrite } from './entry.ts';
+import { type Entry, isRecordedWrite, type Read, type Scenario, type Written } from './entry.ts';
 
 // A case reads more often than a run without a fault, so the changes of its reads cannot be compared. A mask on them would also hide a lost
 // update of the same column. So a read is not sent where it changes the same data as the requests of a case.

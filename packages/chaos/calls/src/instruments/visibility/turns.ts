@@ -1,8 +1,7 @@
 import { areEqual, isRead } from '../effects/compare.ts';
 import type { Line } from '../effects/masks.ts';
 import type { Scenario } from '../harness/entry.ts';
-import type { Reference, Sampling } from '../harness/sampler.ts';
-import { traceIn } from '../harness/sampler.ts';
+import { type Reference, type Sampling, traceIn } from '../harness/sampler.ts';
 import type { Call } from '../trace/call.ts';
 import { WAITS } from '../trace/waits.ts';
 import type { Unseen } from './unseen.ts';

@@ -1,5 +1,4 @@
-import type { TracedCall } from '@qflow/core';
-import { groupsOf } from '@qflow/core';
+import { groupsOf, type TracedCall } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
 import type { Call } from '../../instruments/trace/call.ts';
 

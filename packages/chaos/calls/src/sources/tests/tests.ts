@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import { type CaseRun, caseEvents, hasVerdict } from '@qflow/core';
+import { type CaseRun, caseEvents, counted, hasVerdict } from '@qflow/core';
 import type { Application } from '@qflow/systems';
 import { listUnknownWebhooks } from '../../engine/entries/webhooks.ts';
 import type { Instruments } from '../../instruments/harness/instruments.ts';
@@ -13,7 +13,7 @@ import { countCrossTestPairs } from '../../plan/jobs.ts';
 import { NO_CASE, previewOf } from '../../plan/preview.ts';
 import { isTimed, type Selection } from '../../plan/selection.ts';
 import { FAILED_TESTS_EVENT } from '../checks.ts';
-import { counted, describeObserved } from '../wording.ts';
+import { describeObserved } from '../wording.ts';
 import { Pool, workersOfMachine } from './execute/pool.ts';
 import { Rounds } from './execute/rounds.ts';
 import { TestWork } from './execute/test-work.ts';

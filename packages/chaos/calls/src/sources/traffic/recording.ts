@@ -1,4 +1,4 @@
-import { KnownTraffic } from '@qflow/core';
+import { counted, KnownTraffic } from '@qflow/core';
 import { listUnknownWebhooks, routeOf } from '../../engine/entries/webhooks.ts';
 import type { Replayable } from '../../engine/replay/replayable.ts';
 import { type Instruments, openStores } from '../../instruments/harness/instruments.ts';
@@ -15,7 +15,7 @@ import { Usage } from '../../plan/noise.ts';
 import { type Observed, plannedPath, type Untestable } from '../../plan/observed.ts';
 import { Paths } from '../../plan/paths.ts';
 import { isTimed, type Selection } from '../../plan/selection.ts';
-import { counted, describeObserved } from '../wording.ts';
+import { describeObserved } from '../wording.ts';
 import { recordExchanges } from './exchanges.ts';
 import { TrafficRecorder } from './recorder/record.ts';
 import { samplesOfTraffic } from './samples.ts';

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { DataCopy } from '@qflow/core';
+import { counted } from '@qflow/core';
 import { socketsOf, socketTable } from '@qflow/host';
 import { reportsError } from '@qflow/systems';
 import { digestOf } from '../../../cases/case-id.ts';
@@ -12,7 +13,6 @@ import { isQuery } from '../../../plan/model/endpoint-names.ts';
 import { fieldsOf, lacksResponse, steadyInputOf } from '../../../plan/model/invocation.ts';
 import type { UntestedReason } from '../../../plan/model/untested.ts';
 import { loginOf } from '../../../plan/model/values.ts';
-import { counted } from '../../wording.ts';
 import type { Observation, Outcome } from '../observation.ts';
 import type { Message } from '../worker/control.ts';
 import { Outreach } from '../worker/outreach.ts';

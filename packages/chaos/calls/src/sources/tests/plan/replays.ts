@@ -1,5 +1,4 @@
-import type { KnownTraffic } from '@qflow/core';
-import { groupsOf, type NonEmpty } from '@qflow/core';
+import { groupsOf, type KnownTraffic, type NonEmpty } from '@qflow/core';
 import { digestOf } from '../../../cases/case-id.ts';
 import { mayConflictInTest, writesTableOf } from '../../../plan/conflicts/tables.ts';
 import { MOST_TRIES } from '../../../plan/jobs.ts';
