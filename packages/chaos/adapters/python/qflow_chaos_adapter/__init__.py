@@ -11,7 +11,7 @@ def install() -> None:
     launchers.install()
     lines.install(settings)
     if "tests" in settings or "egress" in settings:
-        from .guard import network
+        from . import network
 
         network.install()
     if "tests" in settings:

@@ -3,10 +3,12 @@
 import asyncio
 from typing import Any
 
-from .. import hooks, pause, serving
+from .. import hooks, pause
 from ..forks.http import joined
-from ..serving import Request, Response, Route
-from . import in_loop, wire
+from ..pause import in_loop
+from ..tool import serving
+from ..tool.serving import Request, Response, Route
+from . import wire
 
 
 def install(utils: Any) -> None:

@@ -3,10 +3,12 @@ from collections.abc import Awaitable, Callable
 from typing import Any
 from urllib.parse import unquote, unquote_to_bytes
 
-from .. import pause, serving
+from .. import pause
 from ..forks.http import joined
-from ..serving import Request, Response, Route
-from . import in_loop, url_of
+from ..pause import in_loop
+from ..tool import serving
+from ..tool.serving import Request, Response, Route
+from . import url_of
 
 Scope = dict[str, Any]
 Call = Callable[[Scope, bytes], Awaitable[Response]]

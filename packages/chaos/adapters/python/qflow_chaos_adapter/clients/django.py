@@ -3,8 +3,9 @@ from typing import Any
 
 from .. import hooks, pause
 from ..frameworks.django import route_at
-from ..serving import Request, Response
-from . import asgi, in_loop, wsgi
+from ..pause import in_loop
+from ..tool.serving import Request, Response
+from . import asgi, wsgi
 
 
 def install(module: Any) -> None:

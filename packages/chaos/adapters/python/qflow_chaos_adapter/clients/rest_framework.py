@@ -2,7 +2,8 @@
 
 from typing import Any
 
-from .. import hooks, rows
+from .. import hooks
+from ..transactions import rows
 
 
 def install(module: Any) -> None:

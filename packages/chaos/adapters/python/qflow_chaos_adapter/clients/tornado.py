@@ -3,11 +3,13 @@
 from typing import Any
 from weakref import WeakKeyDictionary
 
-from .. import hooks, pause, run
+from .. import hooks, pause
 from ..forks.http import joined
 from ..frameworks.tornado import routes
-from ..serving import Request, Response
-from . import in_loop, wire
+from ..pause import in_loop
+from ..tool import run
+from ..tool.serving import Request, Response
+from . import wire
 
 # The server of each connection.
 _servers: WeakKeyDictionary[Any, Any] = WeakKeyDictionary()

@@ -9,11 +9,11 @@ from types import SimpleNamespace
 from typing import Any
 
 from .. import pause
-from ..drivers.socket import real_classes
 from ..forks import http
-from ..guard import connections
-from ..serving import Request, Response, Route
-from . import in_loop
+from ..network import connections
+from ..pause import in_loop
+from ..stores.socket import real_classes
+from ..tool.serving import Request, Response, Route
 
 # Hands the server its end of a connection.
 Accept = Callable[[socket], Awaitable[object]]

@@ -6,7 +6,7 @@ from urllib.parse import unquote
 
 from .. import pause
 from ..frameworks.werkzeug import route_in
-from ..serving import Request, Response, Route
+from ..tool.serving import Request, Response, Route
 from . import url_of
 
 Environ = dict[str, Any]

@@ -3,7 +3,7 @@
 import sys
 from types import CodeType, FrameType
 
-from ..forks import threads
+from ..hooks import threads
 from .log import Log, is_function
 
 

@@ -10,8 +10,9 @@ from json import dumps
 from types import MethodType
 from typing import Any
 
-from .. import rows, transactions
-from .files import file_of, is_of_project
+from .. import transactions
+from ..tool.project_files import file_of, is_of_project
+from ..transactions import rows
 
 _MOST_DEPTH = 4
 _MOST_BYTES = 16 * 1024

@@ -6,7 +6,7 @@ from importlib import import_module
 from typing import Any
 from urllib.parse import unquote
 
-from ..serving import Response
+from ..tool.serving import Response
 from . import queues, surroundings
 from .offer import response_to_error
 from .queues import rq
@@ -31,7 +31,7 @@ def send(address: str, body: bytes | None) -> Response:
 
 
 def _send_async(function: Any, fields: dict[str, Any]) -> Response:
-    from ..clients import in_loop
+    from ..pause import in_loop
 
     async def respond() -> Response:
         async with surroundings.entered_async():

@@ -10,7 +10,7 @@ from types import CodeType
 from typing import Any
 
 from .. import hooks
-from .files import is_library, is_test_code
+from ..tool.project_files import is_library, is_test_code
 
 _HOOK = "__qflow_chaos_call__"
 _BUILT_IN = frozenset(vars(builtins))

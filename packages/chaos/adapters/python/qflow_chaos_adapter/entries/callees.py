@@ -6,10 +6,11 @@ from functools import cache
 from types import BuiltinFunctionType, FunctionType, MethodType, ModuleType
 from typing import Any
 
-from .. import run
-from . import commands, functions_run, queues, views
+from ..pause import functions_run
+from ..tool import run
+from ..tool.project_files import file_of, is_of_project
+from . import commands, queues, views
 from .definitions import definition_of
-from .files import file_of, is_of_project
 from .offer import Entry, offered, offered_async
 
 _NAMED = frozenset(run.settings["namedFunctions"])

@@ -5,7 +5,7 @@ from functools import partial
 from typing import Any
 
 from .. import hooks
-from .files import file_of, is_library
+from ..tool.project_files import file_of, is_library
 from .offer import Entry, offered
 
 

@@ -12,7 +12,7 @@ from inspect import getattr_static
 from types import FunctionType, MethodType
 from typing import Any
 
-from .files import file_of, is_library
+from ..tool.project_files import file_of, is_library
 
 # So many decorators may lie around a function.
 _MOST_DEPTH = 6

@@ -8,7 +8,7 @@ import sys
 from collections.abc import Callable
 from typing import Any
 
-from .. import run, serving
+from ..tool import run, serving
 
 _QUEUES = run.settings["queues"]
 

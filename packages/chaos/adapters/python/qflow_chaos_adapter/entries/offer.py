@@ -10,10 +10,12 @@ from os import getpid
 from threading import current_thread, main_thread
 from typing import Any, NamedTuple
 
-from .. import hooks, pause, run, serving, tool
-from ..serving import Request, Response, Route, Sender
-from . import arguments, deliveries, functions_run, surroundings, views
-from .files import is_of_project
+from .. import hooks, pause, tool
+from ..pause import functions_run
+from ..tool import run, serving
+from ..tool.project_files import is_of_project
+from ..tool.serving import Request, Response, Route, Sender
+from . import arguments, deliveries, surroundings, views
 
 # A test may call one function in a long loop.
 _MOST_CALLS_IN_TEST = 20
@@ -177,7 +179,7 @@ def offered(entry: Entry, callee: Any, args: Arguments, kwargs: Keywords) -> Any
 
 
 async def offered_async(entry: Entry, callee: Any, args: Arguments, kwargs: Keywords) -> Any:
-    from ..clients import in_loop
+    from ..pause import in_loop
 
     __tracebackhide__ = True
     if _is_in_loop():

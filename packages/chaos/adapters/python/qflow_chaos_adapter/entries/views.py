@@ -10,8 +10,8 @@ from typing import Any
 
 from ..clients import url_of
 from ..clients.django import response_of as whole_response_of
-from ..serving import Request, Response, Route
-from .files import file_of, is_of_project
+from ..tool.project_files import file_of, is_of_project
+from ..tool.serving import Request, Response, Route
 
 _PARAMETER = re.compile(r"\(\?P<(\w+)>(?:[^()]|\([^()]*\))*\)|<(?:\w+:)?(\w+)>")
 _METHODS = frozenset(("dispatch", "get", "post", "put", "patch", "delete"))

@@ -6,9 +6,10 @@ from collections.abc import Coroutine, Iterator
 from contextlib import contextmanager, suppress
 from typing import Any, TypeVar
 
-from .. import hooks, timeouts
-from ..drivers.socket import real_classes
-from .threads import allocate_lock, start_new_thread
+from .. import hooks
+from ..hooks.threads import allocate_lock, start_new_thread
+from ..stores.socket import real_classes
+from ..tool import timeouts
 
 T = TypeVar("T")
 

@@ -2,7 +2,8 @@
 
 from typing import Any
 
-from .. import hooks, run
+from .. import hooks
+from ..tool import run
 
 
 def keep_assigned_connections(utils: Any) -> None:

@@ -5,7 +5,7 @@ import threading
 from types import FrameType
 from typing import Any
 
-from .. import run, serving
+from ..tool import run, serving
 
 # These end a loop or a generator, and tell of no failure.
 _OF_CONTROL_FLOW = (StopIteration, StopAsyncIteration, GeneratorExit)

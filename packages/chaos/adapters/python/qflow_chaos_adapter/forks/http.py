@@ -4,8 +4,8 @@ from _socket import socket
 from collections.abc import Iterable
 from contextlib import suppress
 
-from .. import run
-from ..serving import Request, Response
+from ..tool import run
+from ..tool.serving import Request, Response
 
 _FRAMING = ("connection", "content-length", "transfer-encoding")
 

@@ -5,7 +5,7 @@ import sys
 import threading
 from contextlib import suppress
 
-from . import threads
+from ..hooks import threads
 
 # The threads of these libraries are no threads of the system.
 _WITH_GREENLETS = ("gevent", "eventlet")

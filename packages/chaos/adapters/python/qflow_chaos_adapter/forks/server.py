@@ -4,10 +4,10 @@ from _socket import socket
 from collections.abc import Callable
 from json import dumps
 
-from .. import serving
-from ..serving import Request, Response, Sender, Served
+from ..hooks.threads import start_new_thread
+from ..tool import serving
+from ..tool.serving import Request, Response, Sender, Served
 from . import descriptors, exceptions, http, idle
-from .threads import start_new_thread
 
 SenderOf = Callable[[str], Sender]
 

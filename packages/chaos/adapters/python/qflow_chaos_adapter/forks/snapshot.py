@@ -9,10 +9,12 @@ from collections.abc import Callable
 from contextlib import suppress
 from os import _exit, close, fork, getpid, kill, killpg, pipe, read, setpgid, waitpid, write
 
-from .. import hooks, run, serving, timeouts
-from ..guard import connections, files, processes
+from .. import hooks
+from ..guard import files, processes
 from ..guard.journal import Journal
-from ..serving import Response
+from ..network import connections
+from ..tool import run, serving, timeouts
+from ..tool.serving import Response
 from . import descriptors, http, server
 
 

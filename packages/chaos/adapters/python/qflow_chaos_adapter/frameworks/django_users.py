@@ -3,7 +3,8 @@
 from copy import copy
 from typing import Any
 
-from .. import hooks, serving
+from .. import hooks
+from ..tool import serving
 
 
 def swap_in_sessions(auth: Any) -> None:

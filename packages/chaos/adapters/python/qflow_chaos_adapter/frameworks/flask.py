@@ -1,6 +1,7 @@
 from typing import Any
 
-from .. import hooks, serving
+from .. import hooks
+from ..tool import serving
 
 
 def install(flask: Any) -> None:

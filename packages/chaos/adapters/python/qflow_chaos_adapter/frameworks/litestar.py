@@ -1,7 +1,8 @@
 from typing import Any
 
-from .. import hooks, serving
-from ..serving import Route
+from .. import hooks
+from ..tool import serving
+from ..tool.serving import Route
 from .starlette import route_of
 
 

@@ -1,8 +1,9 @@
 import re
 from typing import Any
 
-from .. import hooks, serving
-from ..serving import Route
+from .. import hooks
+from ..tool import serving
+from ..tool.serving import Route
 from . import template_of
 
 

@@ -2,8 +2,9 @@ from typing import Any
 from urllib.parse import unquote
 from weakref import WeakKeyDictionary
 
-from .. import hooks, serving
-from ..serving import Route
+from .. import hooks
+from ..tool import serving
+from ..tool.serving import Route
 from . import template_of
 
 routes: WeakKeyDictionary[Any, Route] = WeakKeyDictionary()

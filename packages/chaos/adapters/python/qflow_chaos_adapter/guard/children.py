@@ -4,7 +4,8 @@ import os
 from json import dumps
 from typing import Any
 
-from .. import hooks, run
+from .. import hooks
+from ..tool import run
 
 _PYTHON = os.path.dirname(os.path.dirname(os.path.dirname(__file__)))
 _PRELOAD = "--require=" + dumps(os.path.join(os.path.dirname(_PYTHON), "node.cjs"), ensure_ascii=False)

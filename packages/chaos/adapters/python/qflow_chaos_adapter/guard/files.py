@@ -6,7 +6,8 @@ from os.path import join
 from stat import S_ISCHR, S_ISDIR
 from typing import Any
 
-from .. import hooks, run, tool
+from .. import hooks, tool
+from ..tool import run
 from . import shared_files
 from .journal import Journal, status_of
 from .paths import WRITING, content_of, entry_of, is_bytecode

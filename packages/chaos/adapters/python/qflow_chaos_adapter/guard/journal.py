@@ -25,7 +25,7 @@ from stat import S_IFMT, S_IMODE, S_ISDIR, S_ISLNK, S_ISREG
 from typing import Any
 
 from ..forks.descriptors import nameless_file
-from ..forks.threads import RLock
+from ..hooks.threads import RLock
 
 
 class Journal:

@@ -1,7 +1,8 @@
 from errno import EACCES
 from typing import NoReturn
 
-from .. import run, tool
+from .. import tool
+from ..tool import run
 
 
 def refuse(kind: str, target: str) -> NoReturn:

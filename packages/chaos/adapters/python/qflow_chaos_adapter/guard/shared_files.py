@@ -5,7 +5,8 @@ from os.path import dirname
 from stat import S_ISREG
 from typing import Any
 
-from .. import hooks, run, tool
+from .. import hooks, tool
+from ..tool import run
 from .journal import status_of
 from .paths import WRITING, entry_of, is_bytecode
 

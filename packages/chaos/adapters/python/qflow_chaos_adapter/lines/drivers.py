@@ -6,7 +6,7 @@ from contextlib import suppress
 from functools import partial, wraps
 from typing import Any
 
-from ..imports import on_import
+from ..hooks.imports import on_import
 from .frames import frames_awaiting, running_frames
 from .stacks_file import StacksFile
 

@@ -6,7 +6,8 @@ from contextlib import contextmanager
 from functools import cache
 from os import getpid
 
-from .. import hooks, run, tool
+from .. import hooks, tool
+from ..tool import run
 
 
 def _read_chosen() -> dict[str, set[str]] | None:

@@ -2,7 +2,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any
 
-from .. import hooks, run, timeouts, tool
+from .. import hooks, tool
+from ..tool import run, timeouts
 from .unittest import report
 
 

@@ -1,6 +1,7 @@
 from typing import Any
 
-from .. import hooks, timeouts
+from .. import hooks
+from ..tool import timeouts
 
 
 def install(faulthandler: Any) -> None:

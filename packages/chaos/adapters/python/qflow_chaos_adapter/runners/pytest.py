@@ -4,7 +4,8 @@ from typing import Any
 
 from pluggy import HookimplMarker
 
-from .. import hooks, run, runners
+from .. import hooks, runners
+from ..tool import run
 from .pytest_timeout import TimeoutPlugin
 
 _hook = HookimplMarker("pytest")

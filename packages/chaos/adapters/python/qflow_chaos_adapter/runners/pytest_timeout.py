@@ -4,7 +4,7 @@ from typing import Any
 
 from pluggy import HookimplMarker
 
-from .. import timeouts
+from ..tool import timeouts
 
 _hook = HookimplMarker("pytest")
 

@@ -2,7 +2,8 @@ import re
 import sys
 from typing import Any
 
-from .. import hooks, run, runners
+from .. import hooks, runners
+from ..tool import run
 
 
 def install(unittest: Any) -> None:

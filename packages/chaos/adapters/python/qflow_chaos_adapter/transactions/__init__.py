@@ -5,7 +5,7 @@ from collections.abc import Callable
 from contextvars import ContextVar
 from typing import Any, TypeVar
 
-from .. import run
+from ..tool import run
 from .transaction import Transaction, commit
 
 T = TypeVar("T")

@@ -4,7 +4,8 @@ import re
 from typing import Any
 from weakref import WeakSet
 
-from .. import hooks, run, transactions
+from .. import hooks, transactions
+from ..tool import run
 
 _READ = re.compile(
     r"\s*(SELECT(?!.*\bFOR (NO KEY )?(UPDATE|SHARE))|SHOW|DESCRIBE|SAVEPOINT|RELEASE|ROLLBACK)", re.I | re.S

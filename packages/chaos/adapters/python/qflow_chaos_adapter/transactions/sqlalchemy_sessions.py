@@ -4,7 +4,8 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import Any
 
-from .. import hooks, serving
+from .. import hooks
+from ..tool import serving
 from .sqlalchemy import is_async, transaction_of
 
 _of_test: dict[int, object] = {}

@@ -5,7 +5,8 @@ from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from typing import Any
 
-from .. import stores, timeouts, tool
+from .. import stores, tool
+from ..tool import timeouts
 
 # The tool could neither read such a table nor undo its change. A table that the transaction has created is no obstacle.
 _LOCKED_TABLES = """

@@ -6,9 +6,9 @@ from importlib import import_module
 from types import FunctionType, MethodType
 from typing import Any
 
+from ...tool.project_files import file_of, is_library
 from .. import deliveries
 from ..definitions import definition_of
-from ..files import file_of, is_library
 from ..offer import Entry, offered
 
 # For each class of a task: its module, its name, its queue, and the attribute that holds its function.

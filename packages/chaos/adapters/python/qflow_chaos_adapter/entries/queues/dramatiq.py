@@ -2,8 +2,9 @@ from contextvars import ContextVar
 from types import MethodType, SimpleNamespace
 from typing import Any
 
-from ... import hooks, run
-from ...forks.threads import RLock
+from ... import hooks
+from ...hooks.threads import RLock
+from ...tool import run
 from ..deliveries import Message
 from ..offer import Entry
 from . import entry_in, run_as

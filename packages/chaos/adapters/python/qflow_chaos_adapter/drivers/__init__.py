@@ -1,1 +1,0 @@
-"""Leads each connection to a store to the run's own, or stops the run."""
