@@ -1,7 +1,7 @@
 import { SETTINGS_VARIABLE, type Settings } from '../contract.ts';
 import { quietly } from './lines/hooks.ts';
 import { installLines } from './lines/install.ts';
-import { LOADER_VARIABLE, RELAY_VARIABLE } from './variables.ts';
+import { LOADER_VARIABLE, RELAY_VARIABLE } from './tool/variables.ts';
 
 const LAUNCHER = /\/(npm|npx|yarn|pnpm|turbo|tsc)(-cli)?(\.[cm]?js)?$/;
 
@@ -15,7 +15,7 @@ if (process.env[RELAY_VARIABLE]) require('./tool/relay.ts').relay();
 else if (settings?.tests && !isLauncher) require('./install.ts').install();
 else if (settings?.egress) quietly(() => require('./network/install.ts').guardNetwork(isLauncher));
 
-if (settings?.tests && isLauncher) require('./scripts.ts').followScripts(settings);
+if (settings?.tests && isLauncher) require('./launchers/scripts.ts').followScripts(settings);
 
 if (settings?.coverage && !isLauncher && !process.env[LOADER_VARIABLE]) {
   quietly(() => require('./coverage/install.ts').installCoverage());

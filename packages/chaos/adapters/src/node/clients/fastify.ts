@@ -1,9 +1,9 @@
 import { channel } from 'node:diagnostics_channel';
+import { matchedRoutes, routeFrom } from '../frameworks/routes.ts';
 import { libraryNamed } from '../hooks/library.ts';
 import type { Internal } from '../hooks/wrap.ts';
 import { admit } from '../pause/gate.ts';
 import { isInApplication } from '../pause/state.ts';
-import { matchedRoutes, routeFrom } from './routes.ts';
 
 const instances = channel('fastify.initialization');
 

@@ -1,8 +1,8 @@
+import { matchedRoutes, routeFrom } from '../frameworks/routes.ts';
 import { onLoad } from '../hooks/commonjs.ts';
 import type { Internal } from '../hooks/wrap.ts';
 import { admit } from '../pause/gate.ts';
 import { isInApplication } from '../pause/state.ts';
-import { matchedRoutes, routeFrom } from './routes.ts';
 
 export function hookHapi(): void {
   onLoad(/^@hapi\/shot\/lib\/index\.js$/, (module, { wrap, need }) =>

@@ -1,5 +1,6 @@
 import http, { type IncomingMessage } from 'node:http';
 import https from 'node:https';
+import { expressRouteOf, watchExpressRoute } from '../frameworks/express.ts';
 import { clearTimeout, nextTick, setTimeout } from '../hooks/originals.ts';
 import { type Around, wrap } from '../hooks/wrap.ts';
 import { isFromApplication } from '../network/own-ports.ts';
@@ -7,7 +8,6 @@ import type { Application } from '../pause/applications.ts';
 import { CaseServer } from '../pause/case-server.ts';
 import { admit, MOST_BODY_BYTES } from '../pause/gate.ts';
 import { isInApplication, serving } from '../pause/state.ts';
-import { expressRouteOf, watchExpressRoute } from './express.ts';
 
 /** A body that stalls for this long may be waiting for the response. */
 const STREAM_MS = 1000;

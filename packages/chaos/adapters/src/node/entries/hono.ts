@@ -1,6 +1,6 @@
 import { unescape as decode } from 'node:querystring';
 import type { Route } from '../../contract.ts';
-import { matchedRoutes, routeFrom } from '../clients/routes.ts';
+import { matchedRoutes, routeFrom } from '../frameworks/routes.ts';
 import { onSource } from '../hooks/esm.ts';
 import type { Internal } from '../hooks/wrap.ts';
 import { isOfCaseOrRequest } from '../pause/gate.ts';

@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { types } from 'node:util';
 import { type Call, MOST_RESPONSE_BYTES, type Route } from '../../contract.ts';
-import { matchedRoutes } from '../clients/routes.ts';
+import { matchedRoutes } from '../frameworks/routes.ts';
 import type { Internal } from '../hooks/wrap.ts';
 import { type Announcement, admitCall } from '../pause/gate.ts';
 import { tell } from '../tool/channel.ts';

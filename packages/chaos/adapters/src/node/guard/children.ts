@@ -6,7 +6,7 @@ import { SETTINGS_VARIABLE } from '../../contract.ts';
 import { canPreload, preloadOption } from '../../launch/preload.ts';
 import { type Internal, wrap } from '../hooks/wrap.ts';
 import { isUnderTests, mayRefuse, settings } from '../tool/settings.ts';
-import { RELAY_VARIABLE, TURN_VARIABLE } from '../variables.ts';
+import { RELAY_VARIABLE, TURN_VARIABLE } from '../tool/variables.ts';
 
 const PYTHON = join(__dirname, 'python');
 

@@ -3,7 +3,7 @@ import Module, { type LoadHook } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { TEST_CODE } from '../../contract.ts';
 import { root } from '../tool/settings.ts';
-import { LOADER_VARIABLE } from '../variables.ts';
+import { LOADER_VARIABLE } from '../tool/variables.ts';
 import { type Library, libraryAt, libraryNamed } from './library.ts';
 import { REWRITER, rewriteSources, withGlobal } from './sources.ts';
 import type { Internal } from './wrap.ts';

@@ -1,6 +1,6 @@
 import { type IncomingMessage, Server, type ServerResponse } from 'node:http';
 import { HEADERS, RESET_PATH } from '../../contract.ts';
-import { matchedRoutes } from '../clients/routes.ts';
+import { matchedRoutes } from '../frameworks/routes.ts';
 import { wrap } from '../hooks/wrap.ts';
 import { beforeRequest } from '../lines/install.ts';
 import { settings } from '../tool/settings.ts';

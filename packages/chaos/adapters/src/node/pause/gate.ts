@@ -1,9 +1,9 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Call, Route } from '../../contract.ts';
-import { hasOpenedSqlite } from '../guard/sqlite.ts';
 import { position } from '../runners/progress.ts';
 import { checkVitest } from '../runners/vitest.ts';
 import { hasOpenedDatabase } from '../stores/connections.ts';
+import { hasOpenedSqlite } from '../stores/sqlite.ts';
 import { tell } from '../tool/channel.ts';
 import { beforeInvocation } from '../transactions/pg.ts';
 import { openTransactions } from '../transactions/sharing.ts';

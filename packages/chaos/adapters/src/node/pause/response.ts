@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { MOST_RESPONSE_BYTES } from '../../contract.ts';
-import { matchedRoutes } from '../clients/routes.ts';
+import { matchedRoutes } from '../frameworks/routes.ts';
 import { wrap } from '../hooks/wrap.ts';
 import { tell } from '../tool/channel.ts';
 

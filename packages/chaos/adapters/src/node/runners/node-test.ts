@@ -5,7 +5,7 @@ import { clearTimeout, exit } from '../hooks/originals.ts';
 import type { Internal } from '../hooks/wrap.ts';
 import { hookNodeMocks } from '../mocks/node-test.ts';
 import { followTool } from '../tool/channel.ts';
-import { TEST_FILE_VARIABLE } from '../variables.ts';
+import { TEST_FILE_VARIABLE } from '../tool/variables.ts';
 import { begin, end, isChosen, mayHoldChosen, nameOf, noteSelection, position } from './progress.ts';
 import { setTestTimeout } from './timeouts.ts';
 import { takeTurn, waitInQueue } from './turns.ts';

@@ -1,7 +1,7 @@
 // The runners of one command share its stores, so they run in turn, also where a monorepo starts them side by side.
 import { followTool } from '../tool/channel.ts';
 import { claim, isClaimed } from '../tool/claims.ts';
-import { TURN_VARIABLE } from '../variables.ts';
+import { TURN_VARIABLE } from '../tool/variables.ts';
 
 const POLL_MS = 20;
 

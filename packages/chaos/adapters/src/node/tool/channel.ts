@@ -2,10 +2,10 @@ import { isMainThread, MessageChannel, receiveMessageOnPort, Worker } from 'node
 import type { Messages } from '../../contract.ts';
 import { putFilesBack } from '../guard/journal.ts';
 import { exit, kill, monotonicMs } from '../hooks/originals.ts';
-import { RELAY_VARIABLE } from '../variables.ts';
 import { blocking } from './blocking.ts';
 import type { RelayData } from './relay.ts';
 import { settings } from './settings.ts';
+import { RELAY_VARIABLE } from './variables.ts';
 
 type Message<Name extends keyof Messages> = Parameters<Messages[Name]>[0];
 

@@ -1,5 +1,7 @@
 // No case may write to an embedded database, since the tool cannot rewind it.
 import fs from 'node:fs';
+import { oldIn } from '../guard/journal.ts';
+import { refusal } from '../guard/refusal.ts';
 import { onLoad } from '../hooks/commonjs.ts';
 import { nextTick } from '../hooks/originals.ts';
 import { type Around, type Internal, wrap } from '../hooks/wrap.ts';
@@ -7,8 +9,6 @@ import { isGuarding } from '../pause/memory.ts';
 import { state } from '../pause/state.ts';
 import { tell } from '../tool/channel.ts';
 import { shortPath } from '../tool/settings.ts';
-import { oldIn } from './journal.ts';
-import { refusal } from './refusal.ts';
 
 const WRITE = /(^|[;)]|\*\/)\s*(insert|update|delete|replace|create|drop|alter)\s/im;
 const EXECUTIONS = ['run', 'get', 'all', 'iterate', 'each'];

@@ -1,4 +1,4 @@
-import { onLoad } from '../hooks/commonjs.ts';
+import { onLoad } from '../../hooks/commonjs.ts';
 import { uncounted } from './uncounted.ts';
 
 export function hookFastifyLimit(): void {

@@ -1,6 +1,6 @@
-import type { Around, Internal } from '../hooks/wrap.ts';
-import { reportMock } from '../mocks/registry.ts';
-import { state } from '../pause/state.ts';
+import type { Around, Internal } from '../../hooks/wrap.ts';
+import { state } from '../../pause/state.ts';
+import { reportMock } from '../registry.ts';
 
 /** Cases would use up a rate limit in memory, for themselves and for the test. So each of their requests counts as the first. */
 export const uncounted =

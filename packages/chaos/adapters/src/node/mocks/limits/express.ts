@@ -1,7 +1,7 @@
-import { onLoad } from '../hooks/commonjs.ts';
-import { onImport } from '../hooks/esm.ts';
-import type { Library } from '../hooks/library.ts';
-import type { Internal } from '../hooks/wrap.ts';
+import { onLoad } from '../../hooks/commonjs.ts';
+import { onImport } from '../../hooks/esm.ts';
+import type { Library } from '../../hooks/library.ts';
+import type { Internal } from '../../hooks/wrap.ts';
 import { uncounted } from './uncounted.ts';
 
 function hookStore({ wrap }: Library, store: Internal): void {

@@ -1,8 +1,8 @@
 import { ChildProcess } from 'node:child_process';
-import type { Settings } from '../contract.ts';
-import { pathWithStandIn } from '../launch/stand-in.ts';
-import { withoutTurboFlags } from '../launch/turbo.ts';
-import { wrap } from './hooks/wrap.ts';
+import type { Settings } from '../../contract.ts';
+import { pathWithStandIn } from '../../launch/stand-in.ts';
+import { withoutTurboFlags } from '../../launch/turbo.ts';
+import { wrap } from '../hooks/wrap.ts';
 
 const PATH = 'PATH=';
 
