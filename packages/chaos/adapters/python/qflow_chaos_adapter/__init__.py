@@ -24,6 +24,6 @@ def install() -> None:
         coverage.install(settings["coverage"])
     # The probes of coverage would compile a changed test anew, without this hook.
     if "tests" in settings:
-        from .entries import call_sites
+        from . import entries
 
-        call_sites.install()
+        entries.install()

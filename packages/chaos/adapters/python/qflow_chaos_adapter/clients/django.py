@@ -2,10 +2,13 @@ from copy import copy
 from typing import Any
 
 from .. import hooks, pause
+from ..forks import server
 from ..frameworks.django import route_at
 from ..pause import in_loop
 from ..tool.serving import Request, Response
 from . import asgi, wsgi
+
+_WITHOUT_CLIENT = "none"
 
 
 def install(module: Any) -> None:
@@ -14,6 +17,7 @@ def install(module: Any) -> None:
     from django.db import connections
 
     payload = module.client.FakePayload
+    server.senders_by_context[_WITHOUT_CLIENT] = _send_without_client
 
     @hooks.wrap(module.client.ClientHandler, "__call__")
     def observe(original: Any, handler: Any, environ: wsgi.Environ) -> Any:
@@ -53,7 +57,7 @@ def install(module: Any) -> None:
             return _reported(await original(handler, scope))
 
 
-def send_without_client(request: Request) -> Response:
+def _send_without_client(request: Request) -> Response:
     """Serves the request of another test in the pause of a task or a function."""
     from django.db import connections
     from django.test.client import ClientHandler, RequestFactory

@@ -3,7 +3,7 @@
 import sys
 from types import CodeType, FrameType
 
-from ..hooks import threads
+from ..hooks import originals
 from .log import Log, is_function
 
 
@@ -22,7 +22,7 @@ class Profiler:
                 self._log.go_blind()
                 return
             threading.setprofile(self._on_event)
-            threads.at_start.append(self._follow_thread)
+            originals.at_start.append(self._follow_thread)
             sys.setprofile(self._on_event)
         self._files[module.co_filename] = file
 

@@ -7,7 +7,7 @@ from contextlib import contextmanager, suppress
 from typing import Any, TypeVar
 
 from .. import hooks
-from ..hooks.threads import allocate_lock, start_new_thread
+from ..hooks.originals import allocate_lock, start_new_thread
 from ..stores.socket import real_classes
 from ..tool import timeouts
 

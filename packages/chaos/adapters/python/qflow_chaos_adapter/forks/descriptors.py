@@ -5,16 +5,17 @@ import sys
 from _socket import socket, socketpair
 from contextlib import suppress
 from fcntl import F_GETFL, F_SETFL, F_SETOWN, fcntl
-from os import close, dup2, fstat, listdir, lseek, pread, unlink, urandom, write
+from os import close, dup2, fstat, listdir, lseek, pread, write
 from os import open as open_descriptor
-from select import POLLIN, POLLOUT, poll
+from select import POLLIN, poll
 from signal import SIGKILL
 from stat import S_ISDIR, S_ISREG, S_ISSOCK
 from typing import NamedTuple
 
+from ..guard.journal import nameless_file
+
 _MOST_COPIED_BYTES = 16 * 1024 * 1024
 _RANDOM_DEVICE = os.stat("/dev/urandom").st_rdev
-_TEMPORARY = os.environ.get("TMPDIR") or "/tmp"
 
 
 class Inherited(NamedTuple):
@@ -91,28 +92,11 @@ def unshare(files: dict[int, os.stat_result]) -> None:
         close(copy)
 
 
-def nameless_file(flags: int = 0) -> int:
-    if hasattr(os, "O_TMPFILE"):
-        # A kill between the two steps below would leave the file.
-        with suppress(OSError):
-            return open_descriptor(_TEMPORARY, os.O_RDWR | os.O_TMPFILE | flags, 0o600)
-    path = f"{_TEMPORARY}/qflow-chaos-{urandom(8).hex()}"
-    descriptor = open_descriptor(path, os.O_RDWR | os.O_CREAT | os.O_EXCL | flags, 0o600)
-    unlink(path)
-    return descriptor
-
-
 def readable(*watched: int, waits: bool) -> list[int]:
     poller = poll()
     for descriptor in watched:
         poller.register(descriptor, POLLIN)
     return [descriptor for descriptor, _ in poller.poll(None if waits else 0)]
-
-
-def is_ready(descriptor: int, reads: bool, within_seconds: float | None) -> bool:
-    poller = poll()
-    poller.register(descriptor, POLLIN if reads else POLLOUT)
-    return bool(poller.poll(None if within_seconds is None else within_seconds * 1000))
 
 
 def kill_group_at_close(pipe: int, group: int) -> None:

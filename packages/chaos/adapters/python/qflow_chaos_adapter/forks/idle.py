@@ -5,7 +5,7 @@ import sys
 import threading
 from contextlib import suppress
 
-from ..hooks import threads
+from ..hooks import originals
 
 # The threads of these libraries are no threads of the system.
 _WITH_GREENLETS = ("gevent", "eventlet")
@@ -26,7 +26,7 @@ def is_idle() -> bool:
     if loop is not None and has_loop and loop.has_work():
         return False
     helpers = sum(map(_works_for_a_task, threading.enumerate()))
-    return threads.count() <= 2 + has_loop + helpers
+    return originals.count_threads() <= 2 + has_loop + helpers
 
 
 def _works_for_a_task(thread: threading.Thread) -> bool:

@@ -4,16 +4,16 @@ from _socket import socket
 from collections.abc import Callable
 from json import dumps
 
-from ..hooks.threads import start_new_thread
+from ..hooks.originals import start_new_thread
 from ..tool import serving
 from ..tool.serving import Request, Response, Sender, Served
 from . import descriptors, exceptions, http, idle
 
 SenderOf = Callable[[str], Sender]
 
-CALL_PATH = "/.qflow-chaos/call/"
-ADD_USER_PATH = "/.qflow-chaos/add-user"
-WITHOUT_CLIENT = "none"
+# Higher layers register here for the requests that no client of the paused test can send.
+senders_by_path: dict[str, Sender] = {}
+senders_by_context: dict[str, Sender] = {}
 
 
 def serve(listener: socket, sender_of: SenderOf, on_first_use: Callable[[], object]) -> None:
@@ -53,21 +53,10 @@ def _handle(link: socket, sender_of: SenderOf) -> None:
 
 def _sender_for(request: Request, sender_of: SenderOf) -> Sender:
     context = request.headers.pop("x-qflow-context", "")
-    if request.url.startswith(CALL_PATH):
-        return lambda one: _send_call(one.url.removeprefix(CALL_PATH), one.body)
-    if request.url == ADD_USER_PATH:
-        return lambda _: _send_call("qflow_chaos_adapter.frameworks.django_users:add_user", None)
-    if context == WITHOUT_CLIENT:
-        from ..clients.django import send_without_client
-
-        return send_without_client
-    return sender_of(context)
-
-
-def _send_call(address: str, body: bytes | None) -> Response:
-    from ..entries import borrowed
-
-    return borrowed.send(address, body)
+    for prefix, send in senders_by_path.items():
+        if request.url.startswith(prefix):
+            return send
+    return senders_by_context.get(context) or sender_of(context)
 
 
 def _response_to(request: Request, send: Sender, served: Served) -> Response:

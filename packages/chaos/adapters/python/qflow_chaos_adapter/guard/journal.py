@@ -1,6 +1,7 @@
 """The state of each file before a fork changes it. Another process puts it back, since the fork gets killed."""
 
 import marshal
+import os
 from contextlib import suppress
 from io import BytesIO, FileIO
 from os import (
@@ -17,15 +18,18 @@ from os import (
     stat_result,
     symlink,
     unlink,
+    urandom,
     utime,
     write,
 )
+from os import open as open_descriptor
 from os.path import dirname
 from stat import S_IFMT, S_IMODE, S_ISDIR, S_ISLNK, S_ISREG
 from typing import Any
 
-from ..forks.descriptors import nameless_file
-from ..hooks.threads import RLock
+from ..hooks.originals import RLock
+
+_TEMPORARY = os.environ.get("TMPDIR") or "/tmp"
 
 
 class Journal:
@@ -54,6 +58,17 @@ class Journal:
                 else:
                     _put_back(path, *state)
         ftruncate(self.descriptor, 0)
+
+
+def nameless_file(flags: int = 0) -> int:
+    if hasattr(os, "O_TMPFILE"):
+        # A kill between the two steps below would leave the file.
+        with suppress(OSError):
+            return open_descriptor(_TEMPORARY, os.O_RDWR | os.O_TMPFILE | flags, 0o600)
+    path = f"{_TEMPORARY}/qflow-chaos-{urandom(8).hex()}"
+    descriptor = open_descriptor(path, os.O_RDWR | os.O_CREAT | os.O_EXCL | flags, 0o600)
+    unlink(path)
+    return descriptor
 
 
 def status_of(path: str) -> stat_result | None:

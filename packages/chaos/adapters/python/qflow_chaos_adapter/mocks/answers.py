@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from itertools import tee
 from typing import Any
 
-from ..hooks.threads import RLock
+from ..hooks.originals import RLock
 from ..tool import serving
 
 _lock = RLock()

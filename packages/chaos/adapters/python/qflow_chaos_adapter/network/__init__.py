@@ -4,13 +4,14 @@ from .. import hooks
 from ..tool import run
 from . import connections, egress_log
 
+_MAY_REFUSE = run.settings or run.refuses or run.pass_file
 _ALWAYS = {
     "socket": "network.sockets:install",
     "gevent.socket": "network.sockets:install_in_gevent",
     "pycurl": "network.pycurl:install",
     "grpc._channel": "network.grpc:install",
     "grpc.aio._channel": "network.grpc:install",
-    "uvloop": "forks.uvloop:install" if run.settings or run.refuses or run.pass_file else "network.uvloop:install",
+    "uvloop": "network.uvloop:replace_loop" if _MAY_REFUSE else "network.uvloop:report_connections",
 }
 _WITH_EGRESS = {
     "ssl": "network.trust:install",

@@ -1,12 +1,19 @@
-"""Reports the connections of uvloop where nothing is refused. Elsewhere the standard loop takes its place."""
+"""uvloop connects past every hook, and cannot run in a fork."""
 
+import asyncio
 from typing import Any
 
 from .. import hooks
 from . import connections, hosts
 
 
-def install(uvloop: Any) -> None:
+def replace_loop(uvloop: Any) -> None:
+    hooks.replace(uvloop, Loop=type("Loop", (asyncio.SelectorEventLoop,), {}))
+
+
+def report_connections(uvloop: Any) -> None:
+    """For a server in which nothing is refused, and which therefore keeps its uvloop."""
+
     @hooks.wrap(uvloop.Loop, "create_connection")
     async def connect(
         original: Any, loop: Any, /, protocol_factory: Any, host: Any = None, port: Any = None, **kwargs: Any

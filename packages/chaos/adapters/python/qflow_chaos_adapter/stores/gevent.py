@@ -1,7 +1,8 @@
+from select import POLLIN, POLLOUT
 from typing import Any
 
 from .. import hooks
-from ..forks import descriptors
+from ..hooks.originals import poll
 from . import socket
 
 _READ_EVENT = 1
@@ -17,5 +18,7 @@ def install(module: Any) -> None:
     # A pooled socket passes between the threads of a fork, and its hub works in one of them only.
     @hooks.wrap_in_forks(module.socket, "_wait")
     def wait_without_hub(_original: Any, link: Any, watcher: Any, timeout_exc: Any = None) -> None:
-        if not descriptors.is_ready(link.fileno(), bool(watcher.events & _READ_EVENT), link.timeout):
+        poller = poll()
+        poller.register(link.fileno(), POLLIN if watcher.events & _READ_EVENT else POLLOUT)
+        if not poller.poll(None if link.timeout is None else link.timeout * 1000):
             raise timeout_exc or TimeoutError("timed out")

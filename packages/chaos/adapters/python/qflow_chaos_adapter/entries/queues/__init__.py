@@ -2,7 +2,6 @@
 
 import sys
 from collections.abc import Callable
-from importlib import import_module
 from types import FunctionType, MethodType
 from typing import Any
 
@@ -20,6 +19,9 @@ _TASKS = (
     ("django.tasks.base", "Task", "django", "func"),
     ("django_tasks.base", "Task", "django", "func"),
 )
+
+# The hook of each queue registers its `entry_of` here.
+entry_makers: dict[str | None, Callable[[Any], Entry | None]] = {}
 
 
 def _kind_of(value: Any) -> tuple[str, str] | None:
@@ -47,10 +49,8 @@ def function_of(value: Any) -> Any:
 
 def entry_of_task(task: Any) -> Entry | None:
     """None for any other value, and for the task of a library."""
-    if function_of(task) is None:
-        return None
-    entry: Entry | None = import_module(f"{__name__}.{queue_of(task)}").entry_of(task)
-    return entry
+    make_entry = entry_makers.get(queue_of(task))
+    return make_entry(task) if make_entry and function_of(task) is not None else None
 
 
 def task_run_by(callee: Any, definition: FunctionType) -> Entry | None:

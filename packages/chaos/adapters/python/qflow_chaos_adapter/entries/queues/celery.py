@@ -5,7 +5,7 @@ from typing import Any
 from ... import hooks
 from ..deliveries import Message, signal_of
 from ..offer import Entry
-from . import entry_in, run_as
+from . import entry_in, entry_makers, run_as
 
 # `retry(throw=False)` returns its exception, and the task may drop that.
 _unraised: ContextVar[list[Exception]] = ContextVar("unraised")
@@ -76,6 +76,8 @@ def entry_of(task: Any, task_id: str | None = None, headers: Any = None) -> Entr
 
 def install(module: Any) -> None:
     """An eager `delay` ends in `apply` too."""
+
+    entry_makers["celery"] = entry_of
 
     @hooks.wrap(module.Task, "apply")
     def apply(original: Any, task: Any, /, args: Any = None, kwargs: Any = None, *more: Any, **options: Any) -> Any:

@@ -5,7 +5,7 @@ from typing import Any
 
 from ... import hooks
 from ..offer import Entry, offered_async
-from . import entry_in, run_as
+from . import entry_in, entry_makers, run_as
 
 
 def entry_of(task: Any) -> Entry | None:
@@ -13,6 +13,8 @@ def entry_of(task: Any) -> Entry | None:
 
 
 def install(module: Any) -> None:
+    entry_makers["django"] = entry_of
+
     @hooks.wrap(module.Task, "call")
     def call(original: Any, task: Any, /, *args: Any, **kwargs: Any) -> Any:
         return run_as(entry_of(task), MethodType(original, task), args, kwargs)

@@ -3,11 +3,11 @@ from types import MethodType, SimpleNamespace
 from typing import Any
 
 from ... import hooks
-from ...hooks.threads import RLock
+from ...hooks.originals import RLock
 from ...tool import run
 from ..deliveries import Message
 from ..offer import Entry
-from . import entry_in, run_as
+from . import entry_in, entry_makers, run_as
 
 # The message that this thread of a worker has taken last.
 _taken: ContextVar[Any] = ContextVar("taken", default=None)
@@ -60,6 +60,7 @@ def follow_workers(module: Any) -> None:
 
 
 def install(module: Any) -> None:
+    entry_makers["dramatiq"] = entry_of
     in_turn = RLock()
 
     @hooks.wrap(module.Actor, "__call__")

@@ -5,7 +5,7 @@ from typing import Any
 from ... import hooks
 from ..deliveries import Message, meaning_of
 from ..offer import Entry
-from . import entry_in, run_as
+from . import entry_in, entry_makers, run_as
 
 
 class _Message(Message):
@@ -33,6 +33,8 @@ def entry_of(wrapper: Any, task: Any = None) -> Entry | None:
 
 
 def install(api: Any) -> None:
+    entry_makers["huey"] = entry_of
+
     @hooks.wrap(api.TaskWrapper, "create_task")
     def create(original: Any, wrapper: Any, /, *args: Any, **kwargs: Any) -> Any:
         task_class = original(wrapper, *args, **kwargs)

@@ -6,7 +6,7 @@ from weakref import WeakKeyDictionary
 from ... import hooks
 from ..deliveries import Message, meaning_of
 from ..offer import Entry
-from . import entry_in, run_as
+from . import entry_in, entry_makers, run_as
 
 # By the `delay` that each has added to its function. Outer decorators copy that attribute.
 _decorators: WeakKeyDictionary[Any, Any] = WeakKeyDictionary()
@@ -76,6 +76,8 @@ def follow_decorator(module: Any) -> None:
 
 
 def install(module: Any) -> None:
+    entry_makers["rq"] = entry_of
+
     @hooks.wrap(module.Job, "create")
     def create(original: Any, /, *args: Any, **options: Any) -> Any:
         job = original(*args, **options)

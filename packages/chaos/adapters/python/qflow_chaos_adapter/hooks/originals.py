@@ -1,12 +1,13 @@
-"""The threads of the system, taken before gevent can replace them."""
+"""The threads and the poll of the system, taken before gevent can replace them."""
 
 import os
 import sys
 from _thread import RLock, allocate_lock  # type: ignore[attr-defined,unused-ignore]
 from _thread import start_new_thread as _start
 from collections.abc import Callable
+from select import poll
 
-__all__ = ["RLock", "allocate_lock", "at_start", "count", "start_new_thread"]
+__all__ = ["RLock", "allocate_lock", "at_start", "count_threads", "poll", "start_new_thread"]
 
 # The hooks of `threading` do not reach these threads.
 at_start: list[Callable[[bool], None]] = []
@@ -21,7 +22,7 @@ def start_new_thread(main: Callable[..., object], args: tuple[object, ...], is_f
     return _start(run if at_start else main, args)
 
 
-def count() -> int:
+def count_threads() -> int:
     """Where the system lists them, the threads of native libraries count too."""
     try:
         return len(os.listdir("/proc/self/task"))
