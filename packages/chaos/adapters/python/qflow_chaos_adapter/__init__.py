@@ -1,29 +1,27 @@
 """The adapter of Qflow Chaos for Python. `contract.ts` has its contract."""
 
-import json
-import os
-
-from . import launchers, lines
+from . import launchers
+from .lines import drivers
+from .tool import run
 
 
 def install() -> None:
-    settings = json.loads(os.environ["QFLOW_CHAOS_ADAPTER"])
     launchers.install()
-    lines.install(settings)
-    if "tests" in settings or "egress" in settings:
+    drivers.install()
+    if run.settings or run.egress:
         from . import network
 
         network.install()
-    if "tests" in settings:
+    if run.settings:
         from . import libraries
 
         libraries.install()
-    if "coverage" in settings:
+    if run.coverage:
         from . import coverage
 
-        coverage.install(settings["coverage"])
+        coverage.install(run.coverage)
     # The probes of coverage would compile a changed test anew, without this hook.
-    if "tests" in settings:
+    if run.settings:
         from . import entries
 
         entries.install()

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Answer } from '../coverage-state.ts';
-import { quietly } from '../node/lines/hooks.ts';
+import { quietly } from '../quietly.ts';
 
 const POLL_MS = 0.5;
 

@@ -2,7 +2,7 @@ import { closeSync, constants, fstatSync, mkdirSync, openSync, readSync, writeSy
 import { dirname } from 'node:path';
 import type { CoverageLine } from '../contract.ts';
 import { answersFolderOf, FIELDS, type Field, stateFileOf } from '../coverage-state.ts';
-import { quietly } from '../node/lines/hooks.ts';
+import { quietly } from '../quietly.ts';
 import { awaitAnswers } from './coverage-answers.ts';
 
 const MOST_BYTES = 64 * 2 ** 20;

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { quietly } from '../quietly.ts';
 
 /** A variable by which a project seems to choose the database of its tests. It has no value, since that may be a secret. */
 export interface DatabaseSwitch {
@@ -66,18 +67,7 @@ function settingsIn(directory: string): readonly string[] {
   return files.slice(0, MOST_FILES);
 }
 
-function entriesIn(folder: string) {
-  try {
-    return readdirSync(folder, { withFileTypes: true });
-  } catch {
-    return [];
-  }
-}
+const entriesIn = (folder: string) => quietly(() => readdirSync(folder, { withFileTypes: true })) ?? [];
 
-function textOf(path: string): string {
-  try {
-    return statSync(path).size > MOST_BYTES ? '' : readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
-}
+const textOf = (path: string): string =>
+  quietly(() => (statSync(path).size > MOST_BYTES ? '' : readFileSync(path, 'utf8'))) ?? '';

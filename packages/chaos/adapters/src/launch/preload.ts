@@ -1,5 +1,6 @@
 import { readFileSync, type Stats, statSync } from 'node:fs';
 import { basename, delimiter, resolve } from 'node:path';
+import { quietly } from '../quietly.ts';
 
 export interface Launch {
   readonly executable: string;
@@ -42,21 +43,11 @@ export function canPreload({ executable, arguments: given, environment, director
 
 const wordsOf = (text: string): readonly string[] => text.match(/[^\s"'`=;&|()<>]+/g) ?? [];
 
-function statsOf(path: string): Stats | undefined {
-  try {
-    return statSync(path);
-  } catch {
-    return undefined;
-  }
-}
+const statsOf = (path: string): Stats | undefined => quietly(() => statSync(path));
 
 /** All of a shell script but its comments, and the `#!` line of any other. */
 function commandsIn(path: string): string {
-  try {
-    const text = readFileSync(path, 'utf8');
-    const [, interpreter = ''] = /^#!(.*)/.exec(text) ?? [];
-    return path.endsWith('.sh') || /sh\b/.test(interpreter) ? text.replace(/^\s*#.*/gm, '') : interpreter;
-  } catch {
-    return '';
-  }
+  const text = quietly(() => readFileSync(path, 'utf8')) ?? '';
+  const [, interpreter = ''] = /^#!(.*)/.exec(text) ?? [];
+  return path.endsWith('.sh') || /sh\b/.test(interpreter) ? text.replace(/^\s*#.*/gm, '') : interpreter;
 }

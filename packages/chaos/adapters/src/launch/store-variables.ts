@@ -1,5 +1,6 @@
 import { userInfo } from 'node:os';
 import type { OwnStore, StoreProtocol } from '../contract.ts';
+import { quietly } from '../quietly.ts';
 
 type Variables = Readonly<Record<string, string>>;
 
@@ -55,14 +56,8 @@ export const defaultLoginsOf = (given: Variables, stores: readonly OwnStore[]) =
     .filter(({ protocol }) => protocol === 'postgres')
     .map(({ name }) => ({ store: name, user: defaultRoleOf(given) }));
 
-function defaultRoleOf(given: Variables): string | undefined {
-  try {
-    return given.PGUSER || userInfo().username;
-  } catch {
-    // A container may run as a user without a name.
-    return undefined;
-  }
-}
+/** A container may run as a user without a name. */
+const defaultRoleOf = (given: Variables): string | undefined => given.PGUSER || quietly(() => userInfo().username);
 
 /** For `psql`, `createdb`, `mysql` and their like, where their arguments name no server. */
 export const variablesOfClients = (stores: readonly OwnStore[]): Variables =>

@@ -9,9 +9,7 @@ import { guardProcesses } from './guard/processes.ts';
 import { watchCommonJs } from './hooks/commonjs.ts';
 import { patchModules, patchSources } from './hooks/esm.ts';
 import { hookJestMocks } from './mocks/jest.ts';
-import { hookExpressLimit } from './mocks/limits/express.ts';
-import { hookFastifyLimit } from './mocks/limits/fastify.ts';
-import { hookNestLimit } from './mocks/limits/nest.ts';
+import { hookRateLimits } from './mocks/limits.ts';
 import { hookNock } from './mocks/nock.ts';
 import { hookSinon } from './mocks/sinon.ts';
 import { hookVitestMocks } from './mocks/vitest.ts';
@@ -60,10 +58,7 @@ export function install(): void {
   hookKoa();
   hookEntries();
 
-  hookExpressLimit();
-  hookFastifyLimit();
-  hookNestLimit();
-
+  hookRateLimits();
   hookJestMocks();
   hookVitestMocks();
   hookSinon();

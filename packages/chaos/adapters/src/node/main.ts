@@ -1,5 +1,5 @@
 import { SETTINGS_VARIABLE, type Settings } from '../contract.ts';
-import { quietly } from './lines/hooks.ts';
+import { quietly } from '../quietly.ts';
 import { installLines } from './lines/install.ts';
 import { LOADER_VARIABLE, RELAY_VARIABLE } from './tool/variables.ts';
 

@@ -1,18 +1,19 @@
 """Appends the `CoverageLine` of the contract. `coverage-state.ts` describes the state."""
 
-from json import dumps
-from os import O_APPEND, O_CREAT, O_RDWR, O_WRONLY, close, ftruncate, makedirs, write
+from os import O_CREAT, O_RDWR, close, ftruncate, makedirs
 from os import open as open_descriptor
 from os.path import dirname, realpath
 from types import CodeType, SimpleNamespace
 from typing import Any
+
+from ..tool import logs
 
 _READ, _PAUSED = 1, 2
 _STATE_BYTES = 12
 _CO_OPTIMIZED = 0x1
 
 # pyfakefs also replaces the functions that a module has imported by name.
-_real = SimpleNamespace(open=open_descriptor, write=write, close=close, path=realpath)
+_real = SimpleNamespace(path=realpath)
 
 
 class Log:
@@ -67,13 +68,7 @@ class Log:
 
     def _append(self, **line: object) -> None:
         try:
-            # Forks and daemons close the descriptors that they inherit.
-            descriptor = _real.open(self._path, O_WRONLY | O_APPEND | O_CREAT, 0o666)
-            try:
-                # A single write keeps the lines of several processes apart.
-                _real.write(descriptor, f"{dumps(line)}\n".encode())
-            finally:
-                _real.close(descriptor)
+            logs.append(self._path, line)
         except Exception:
             self.go_blind()
 

@@ -11,6 +11,7 @@ from types import MethodType
 from typing import Any
 
 from .. import transactions
+from ..hooks import is_instance
 from ..tool.project_files import file_of, is_of_project
 from ..transactions import rows
 
@@ -99,24 +100,19 @@ def _copied(value: Any, copy_of: Any) -> Any:
         return copy(value)
     if rows.is_row(value):
         return rows.own(value)
-    if _is_instance(value, "django.db.models.query", "QuerySet"):
+    if is_instance(value, "django.db.models.query", "QuerySet"):
         return value.all()
-    if _is_instance(value, "django.http.request", "HttpRequest"):
+    if is_instance(value, "django.http.request", "HttpRequest"):
         return _with_own_parts(_unread(copy(value)), copy_of)
-    if _is_instance(value, "django.views.generic.base", "View") or _is_plain_object(value):
+    if is_instance(value, "django.views.generic.base", "View") or _is_plain_object(value):
         return _with_own_parts(copy(value), copy_of)
     return value
-
-
-def _is_instance(value: Any, module: str, name: str) -> bool:
-    """`isinstance` would evaluate a lazy object."""
-    return module in sys.modules and issubclass(type(value), getattr(sys.modules[module], name))
 
 
 def _is_plain_object(value: Any) -> bool:
     """A service, a command or a record of the project. A copy of an enum or a task would be another thing."""
     kind = type(value)
-    has_own_identity = _is_instance(value, "enum", "Enum") or _is_instance(value, "celery.app.task", "Task")
+    has_own_identity = is_instance(value, "enum", "Enum") or is_instance(value, "celery.app.task", "Task")
     return is_of_project(file_of(kind.__module__)) and not has_own_identity and not issubclass(kind, type)
 
 

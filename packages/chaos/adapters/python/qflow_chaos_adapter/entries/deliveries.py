@@ -4,10 +4,10 @@ Each call of a case is one delivery. A task that finds a lock taken may raise `s
 then says that its message comes again, and the tool delivers that once the other run or the fault is over.
 """
 
-import sys
 from collections.abc import Callable
 from typing import Any
 
+from ..hooks import is_instance
 from ..tool import run, serving
 
 _QUEUES = run.settings["queues"]
@@ -47,7 +47,7 @@ def meaning_of(value: object) -> str | None:
 
 def _is_signal(value: object, signal: dict[str, Any]) -> bool:
     module, _, name = signal["type"].rpartition(".")
-    if not issubclass(type(value), getattr(sys.modules.get(module), name, ())):
+    if not is_instance(value, module, name):
         return False
     return "having" not in signal or getattr(value, signal["having"][0], None) == signal["having"][1]
 

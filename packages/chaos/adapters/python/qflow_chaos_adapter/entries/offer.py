@@ -1,7 +1,6 @@
 """Offers one call to the tool, and repeats it for the cases."""
 
 import dis
-import sys
 from collections import Counter
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
@@ -165,7 +164,7 @@ def _under_way(entry: Entry, call: _Call) -> Iterator[None]:
 def offered(entry: Entry, callee: Any, args: Arguments, kwargs: Keywords) -> Any:
     __tracebackhide__ = True
     # The test would go on beside a pause in a thread that it has started.
-    is_waited_for = entry.is_in_worker or current_thread() is main_thread() or _is_in_loop()
+    is_waited_for = entry.is_in_worker or current_thread() is main_thread() or hooks.running_loop()
     if not is_waited_for or not _is_offered(entry):
         return callee(*args, **kwargs)
     call = _Call(entry, callee, args, kwargs)
@@ -182,9 +181,9 @@ async def offered_async(entry: Entry, callee: Any, args: Arguments, kwargs: Keyw
     from ..pause import in_loop
 
     __tracebackhide__ = True
-    if _is_in_loop():
+    if hooks.running_loop():
         await in_loop.stop_tasks_of_the_test()
-    if not _is_in_loop() or not _is_offered(entry):
+    if not hooks.running_loop() or not _is_offered(entry):
         return await callee(*args, **kwargs)
     call = _Call(entry, callee, args, kwargs)
 
@@ -198,7 +197,3 @@ async def offered_async(entry: Entry, callee: Any, args: Arguments, kwargs: Keyw
         result = await callee(*args, **kwargs)
         call.response = call.response_to(result)
     return result
-
-
-def _is_in_loop() -> bool:
-    return "asyncio" in sys.modules and sys.modules["asyncio"]._get_running_loop() is not None

@@ -38,7 +38,4 @@ def keep_assigned_connections(utils: Any) -> None:
 
 
 def _is_connection(value: object) -> bool:
-    from django.db.backends.base.base import BaseDatabaseWrapper
-
-    # `isinstance` would believe the `__class__` of a proxy.
-    return issubclass(type(value), BaseDatabaseWrapper)
+    return hooks.is_instance(value, "django.db.backends.base.base", "BaseDatabaseWrapper")

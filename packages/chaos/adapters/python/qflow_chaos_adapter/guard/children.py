@@ -7,8 +7,7 @@ from typing import Any
 from .. import hooks
 from ..tool import run
 
-_PYTHON = os.path.dirname(os.path.dirname(os.path.dirname(__file__)))
-_PRELOAD = "--require=" + dumps(os.path.join(os.path.dirname(_PYTHON), "node.cjs"), ensure_ascii=False)
+_PRELOAD = "--require=" + dumps(os.path.join(os.path.dirname(run.ADAPTER_FOLDER), "node.cjs"), ensure_ascii=False)
 
 
 def install(subprocess: Any) -> None:
@@ -23,7 +22,7 @@ def with_adapters(variables: dict[str, str]) -> dict[str, str]:
     for name in ("QFLOW_CHAOS_ADAPTER", "NODE_EXTRA_CA_CERTS"):
         if name in run.variables:
             variables.setdefault(name, run.variables[name])
-    for name, part, separator in (("PYTHONPATH", _PYTHON, os.pathsep), ("NODE_OPTIONS", _PRELOAD, " ")):
+    for name, part, separator in (("PYTHONPATH", run.ADAPTER_FOLDER, os.pathsep), ("NODE_OPTIONS", _PRELOAD, " ")):
         if part in run.variables.get(name, "") and part not in variables.get(name, ""):
             variables[name] = separator.join(filter(None, (part, variables.get(name))))
     return variables

@@ -148,3 +148,12 @@ def replace(owner: Any, **values: object) -> None:
         if run.is_fork:
             _inherited.append(old)
         setattr(owner, name, value)
+
+
+def is_instance(value: object, module: str, name: str) -> bool:
+    """Imports no module. The built-in `isinstance` would evaluate a lazy object, and believe a proxy."""
+    return issubclass(type(value), getattr(sys.modules.get(module), name, ()))
+
+
+def running_loop() -> Any:
+    return sys.modules["asyncio"]._get_running_loop() if "asyncio" in sys.modules else None

@@ -4,7 +4,7 @@ import os
 from functools import wraps
 from typing import Any
 
-_FOLDER = os.path.dirname(os.path.dirname(os.path.dirname(__file__)))
+from ..tool.run import ADAPTER_FOLDER
 
 
 def install() -> None:
@@ -27,5 +27,7 @@ def install() -> None:
 def stay_first(variables: Any) -> None:
     """The adapter's sitecustomize.py runs the next one, so the launcher loses nothing."""
     folders = str(variables.get("PYTHONPATH", "")).split(os.pathsep)
-    if _FOLDER in folders[1:]:
-        variables["PYTHONPATH"] = os.pathsep.join([_FOLDER, *(folder for folder in folders if folder != _FOLDER)])
+    if ADAPTER_FOLDER in folders[1:]:
+        variables["PYTHONPATH"] = os.pathsep.join(
+            [ADAPTER_FOLDER, *(folder for folder in folders if folder != ADAPTER_FOLDER)]
+        )

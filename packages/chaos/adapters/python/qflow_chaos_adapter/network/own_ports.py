@@ -6,7 +6,7 @@ from os import getpid, kill, mkdir, readlink, symlink, unlink
 from ..tool import run
 from .child_ports import is_port_of_child
 
-_FOLDER = f"{run.logs[1] or run.logs[0]}.claims"
+_FOLDER = f"{run.egress.get('logFile') or run.stacks_file}.claims"
 
 _claimed: set[str] = set()
 

@@ -9,11 +9,14 @@ from . import run
 
 _TEST_CODE = re.compile(run.settings["testCode"])
 _STANDARD_LIBRARY = os.path.dirname(os.__file__) + os.sep
-_ADAPTER = os.path.dirname(os.path.dirname(os.path.dirname(__file__))) + os.sep
 
 
 def is_library(file: str) -> bool:
-    return not os.path.isabs(file) or "-packages/" in file or file.startswith((_STANDARD_LIBRARY, _ADAPTER))
+    return (
+        not os.path.isabs(file)
+        or "-packages/" in file
+        or file.startswith((_STANDARD_LIBRARY, run.ADAPTER_FOLDER + os.sep))
+    )
 
 
 @cache

@@ -5,13 +5,17 @@ import os
 from typing import Any
 
 HOST = "127.0.0.1"
+# PYTHONPATH names this folder, which holds sitecustomize.py.
+ADAPTER_FOLDER = os.path.dirname(os.path.dirname(os.path.dirname(__file__)))
 
 _settings = json.loads(os.environ["QFLOW_CHAOS_ADAPTER"])
 directory: str = os.path.realpath(_settings["directory"])
 # Each is empty where the contract has none.
 settings: dict[str, Any] = _settings.get("tests", {})
 egress: dict[str, Any] = _settings.get("egress", {})
-logs = (_settings["stacksFile"], egress.get("logFile"), _settings.get("coverage", {}).get("logFile"))
+coverage: dict[str, Any] = _settings.get("coverage", {})
+stacks_file: str = _settings["stacksFile"]
+logs = (stacks_file, egress.get("logFile"), coverage.get("logFile"))
 refuses: bool = egress.get("refuses", False)
 pass_file: str | None = egress.get("passFile")
 # The application may clear its environment later.

@@ -1,6 +1,5 @@
 """A request or a worker reads its rows itself. Both requests of a case would share an object of the test."""
 
-import sys
 from copy import copy
 from typing import Any
 
@@ -22,8 +21,7 @@ def note_stored_fields(base: Any) -> None:
 
 
 def is_row(value: Any) -> bool:
-    models = sys.modules.get("django.db.models.base")
-    return hasattr(type(value), "_sa_class_manager") or (models is not None and issubclass(type(value), models.Model))
+    return hasattr(type(value), "_sa_class_manager") or hooks.is_instance(value, "django.db.models.base", "Model")
 
 
 def own(row: Any) -> Any:

@@ -1,11 +1,10 @@
 """One open transaction, as its ORM believes it to be."""
 
-import sys
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from typing import Any
 
-from .. import stores, tool
+from .. import hooks, stores, tool
 from ..tool import timeouts
 
 # The tool could neither read such a table nor undo its change. A table that the transaction has created is no obstacle.
@@ -32,7 +31,7 @@ class Transaction:
         self.may_have_written = False
         self._connection = connection
         self._store = stores.of_connection(of_driver)
-        self._loop = _running_loop() if is_async else None
+        self._loop = hooks.running_loop() if is_async else None
         self._levels = [_Level("", is_boundary=True)]
 
     @property
@@ -78,7 +77,7 @@ class Transaction:
             return False
         if self._store is None or any(level.is_blocked for level in self._levels):
             raise PermissionError
-        if self._loop not in (None, _running_loop()):
+        if self._loop not in (None, hooks.running_loop()):
             raise PermissionError
         if self._store.protocol == "mysql":
             return not self._execute("SELECT @@autocommit")
@@ -157,7 +156,3 @@ def _restore(marks: list[int]) -> None:
 
 def _marks_of(levels: list[_Level]) -> list[int]:
     return [mark for level in levels for mark in level.marks]
-
-
-def _running_loop() -> Any:
-    return sys.modules["asyncio"]._get_running_loop() if "asyncio" in sys.modules else None

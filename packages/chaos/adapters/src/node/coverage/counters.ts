@@ -2,7 +2,7 @@ import { type Debugger, type Profiler, Session } from 'node:inspector';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { CoverageLine } from '../../contract.ts';
-import type { Internal } from '../hooks/wrap.ts';
+import { ask } from '../hooks/inspector.ts';
 import { Script } from './script.ts';
 import type { Sources } from './sources.ts';
 
@@ -23,13 +23,14 @@ const { post } = Session.prototype;
 
 /** V8's counts of calls in this thread. */
 export class Counters {
-  readonly #session = new Session();
+  /** The session keeps the original `post`, since the hook on that method would take it for another profiler. */
+  readonly #session = Object.assign(new Session(), { post });
   readonly #watched = new Map<string, Watched>();
   #newScripts = 0;
 
   constructor() {
     this.#session.connect();
-    this.#post('Profiler.enable');
+    ask(this.#session, 'Profiler.enable');
     this.#start();
   }
 
@@ -44,7 +45,7 @@ export class Counters {
   /** V8 keeps all code that has run while it counts, and each reading visits that code. */
   restart(): void {
     this.#newScripts = 0;
-    this.#post('Profiler.stopPreciseCoverage');
+    ask(this.#session, 'Profiler.stopPreciseCoverage');
     collectGarbage();
     this.#start();
   }
@@ -55,8 +56,8 @@ export class Counters {
       this.#newScripts++;
       listener(params);
     });
-    this.#post('Debugger.enable', { maxScriptsCacheSize: 0 });
-    this.#post('Debugger.setSkipAllPauses', { skip: true });
+    ask(this.#session, 'Debugger.enable', { maxScriptsCacheSize: 0 });
+    ask(this.#session, 'Debugger.setSkipAllPauses', { skip: true });
   }
 
   watch({ scriptId, startLine, startColumn }: Parsed, sources: Sources): void {
@@ -66,7 +67,7 @@ export class Counters {
   /** The functions of changed files that have run since the last call. */
   take(): readonly CoverageLine[] {
     if (!this.isWatching) return [];
-    const scripts: Profiler.ScriptCoverage[] = this.#post('Profiler.takePreciseCoverage').result;
+    const scripts: Profiler.ScriptCoverage[] = ask(this.#session, 'Profiler.takePreciseCoverage').result;
     return scripts
       .filter(({ scriptId }) => this.#watched.has(scriptId))
       .flatMap(({ scriptId, functions }) =>
@@ -78,7 +79,7 @@ export class Counters {
 
   #start(): void {
     // Without `detailed`, V8 turns its optimizer off for all code.
-    this.#post('Profiler.startPreciseCoverage', { callCount: true, detailed: true });
+    ask(this.#session, 'Profiler.startPreciseCoverage', { callCount: true, detailed: true });
   }
 
   #linesOf(scriptId: string, { functionName, ranges }: Profiler.FunctionCoverage): readonly CoverageLine[] {
@@ -87,7 +88,10 @@ export class Counters {
     const key = `${range.startOffset}-${range.endOffset} ${functionName}`;
     const known = watched.lines.get(key);
     if (known !== undefined) return known;
-    watched.script ??= new Script(watched.sources, this.#post('Debugger.getScriptSource', { scriptId }).scriptSource);
+    watched.script ??= new Script(
+      watched.sources,
+      ask(this.#session, 'Debugger.getScriptSource', { scriptId }).scriptSource,
+    );
     const lines = watched.script.linesOf(functionName, range);
     watched.lines.set(key, lines);
     if (lines.length > 0) this.#keepUnoptimized(scriptId, range);
@@ -102,15 +106,7 @@ export class Counters {
       const column = columnNumber + (lineNumber === 0 ? startColumn : 0);
       return { scriptId, lineNumber: Math.max(0, lineNumber + startLine), columnNumber: Math.max(0, column) };
     });
-    this.#post('Debugger.getPossibleBreakpoints', { start, end });
-  }
-
-  /** A session with its own thread replies at once. */
-  #post(method: string, parameters: object = {}): Internal {
-    let reply: unknown[] = [];
-    Reflect.apply(post, this.#session, [method, parameters, (...given: unknown[]) => (reply = given)]);
-    if (reply[0]) throw reply[0];
-    return reply[1];
+    ask(this.#session, 'Debugger.getPossibleBreakpoints', { start, end });
   }
 }
 

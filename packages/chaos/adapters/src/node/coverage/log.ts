@@ -2,8 +2,8 @@ import { join } from 'node:path';
 import { threadId } from 'node:worker_threads';
 import type { CoverageLine } from '../../contract.ts';
 import { type Answer, answersFolderOf, FIELDS, type Field, stateFileOf } from '../../coverage-state.ts';
+import { quietly } from '../../quietly.ts';
 import { files } from '../hooks/originals.ts';
-import { quietly } from '../lines/hooks.ts';
 import { settings } from '../tool/settings.ts';
 
 const { logFile, service } = settings.coverage!;

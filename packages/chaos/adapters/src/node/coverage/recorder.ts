@@ -1,6 +1,6 @@
 import { isMainThread } from 'node:worker_threads';
+import { quietly } from '../../quietly.ts';
 import { setTimeout } from '../hooks/originals.ts';
-import { quietly } from '../lines/hooks.ts';
 import { settings } from '../tool/settings.ts';
 import { Counters } from './counters.ts';
 import { append, removeAnswer, stateOf, writeAnswer } from './log.ts';

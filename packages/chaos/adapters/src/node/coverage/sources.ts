@@ -1,7 +1,8 @@
 import { basename, dirname, isAbsolute } from 'node:path';
+import { quietly } from '../../quietly.ts';
+import { pathOf } from '../hooks/callers.ts';
 import { files } from '../hooks/originals.ts';
-import { quietly } from '../lines/hooks.ts';
-import { mapAt, mapOfFile, type PlacedMap, pathOf, sourcesOf } from '../lines/source-maps.ts';
+import { mapAt, mapOfFile, type PlacedMap, sourcesOf } from '../lines/source-maps.ts';
 import { settings } from '../tool/settings.ts';
 
 export interface Sources {

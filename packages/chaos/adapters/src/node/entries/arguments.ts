@@ -1,5 +1,7 @@
 // The arguments of a call: as the tool shows them, and as each case gets them.
+
 import { types } from 'node:util';
+import { quietly } from '../../quietly.ts';
 import type { Internal } from '../hooks/wrap.ts';
 
 const MOST_DEPTH = 5;
@@ -56,12 +58,8 @@ export function jsonOf(value: unknown): string {
     if (typeof one !== 'function' && (typeof one !== 'object' || one === null)) return one;
     return `<${(!types.isProxy(one) && one.constructor?.name) || 'object'}>`;
   };
-  try {
-    const text = JSON.stringify(mapped(value, shown)) ?? '{}';
-    return text.length > MOST_BYTES ? '{}' : text;
-  } catch {
-    return '{}';
-  }
+  const text = quietly(() => JSON.stringify(mapped(value, shown))) ?? '{}';
+  return text.length > MOST_BYTES ? '{}' : text;
 }
 
 /** The arguments by the names of their parameters, by which the tool masks a password. A text without a name stays hidden. */

@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { unescape as decode } from 'node:querystring';
 import type { Route } from '../../contract.ts';
+import { quietly } from '../../quietly.ts';
 import { type Internal, onAssignment } from '../hooks/wrap.ts';
 import { matchedRoutes, routeFrom } from './routes.ts';
 
@@ -42,13 +43,9 @@ function search(layers: Internal[], method: string, path: string, mount: Mount):
 
 /** Also names a request that a middleware refuses before its route. */
 export function expressRouteOf(listener: Internal, { method, url }: IncomingMessage): Route | undefined {
-  try {
-    const layers = (listener._router ?? listener.router)?.stack ?? [];
-    return search(layers, method!.toLowerCase(), url!.split('?')[0]!, ROOT);
-  } catch {
-    // Express throws at a malformed parameter.
-    return undefined;
-  }
+  const layers = quietly(() => (listener._router ?? listener.router).stack) ?? [];
+  // Express throws at a malformed parameter.
+  return quietly(() => search(layers, method!.toLowerCase(), url!.split('?')[0]!, ROOT));
 }
 
 /** For an application that is hidden in a function, as a mounted one is. */

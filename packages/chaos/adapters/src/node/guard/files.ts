@@ -1,6 +1,7 @@
 import fs from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { quietly } from '../../quietly.ts';
 import { files, nextTick } from '../hooks/originals.ts';
 import { type Internal, wrap } from '../hooks/wrap.ts';
 import { isGuarding } from '../pause/memory.ts';
@@ -32,13 +33,7 @@ const writes = (flags: unknown) =>
     ? (flags & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)) !== 0
     : typeof flags === 'string' && /[wa+]/.test(flags);
 
-function real(path: string): string {
-  try {
-    return files.realpathSync.native(path);
-  } catch {
-    return entry(path);
-  }
-}
+const real = (path: string): string => quietly(() => files.realpathSync.native(path)) ?? entry(path);
 
 /** The name in its folder, which may be a link. */
 const entry = (path: unknown): string => join(real(dirname(absolute(path))), basename(absolute(path)));

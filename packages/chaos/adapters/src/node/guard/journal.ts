@@ -1,6 +1,7 @@
 import type { Stats } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { MOST_UNDONE_BYTES } from '../../contract.ts';
+import { quietly } from '../../quietly.ts';
 import { files } from '../hooks/originals.ts';
 import { settings, sharesFiles } from '../tool/settings.ts';
 
@@ -12,13 +13,7 @@ let isWorking = false;
 /** Some functions of `fs` call others, and so come back to the guard. */
 export const isJournalWorking = (): boolean => isWorking;
 
-export function statsOf(path: string): Stats | undefined {
-  try {
-    return files.lstatSync(path);
-  } catch {
-    return undefined;
-  }
-}
+export const statsOf = (path: string): Stats | undefined => quietly(() => files.lstatSync(path));
 
 /** Some file systems have no time of birth. */
 export const isOld = ({ birthtimeMs, mtimeMs }: Stats): boolean =>

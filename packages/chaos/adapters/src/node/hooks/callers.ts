@@ -1,3 +1,8 @@
+import { fileURLToPath } from 'node:url';
+
+/** Stacks and loaders name a file by its path or by its URL. */
+export const pathOf = (name: string): string => (name.startsWith('file:') ? fileURLToPath(name) : name);
+
 /** The present stack, innermost first, without the adapter. */
 export function callSites(depth: number): NodeJS.CallSite[] {
   const { prepareStackTrace, stackTraceLimit } = Error;

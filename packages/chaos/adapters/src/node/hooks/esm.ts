@@ -1,9 +1,10 @@
 // The exports of an ES module cannot be replaced, so its source gets a call of the hook.
+
 import Module, { type LoadHook } from 'node:module';
-import { fileURLToPath } from 'node:url';
 import { TEST_CODE } from '../../contract.ts';
 import { root } from '../tool/settings.ts';
 import { LOADER_VARIABLE } from '../tool/variables.ts';
+import { pathOf } from './callers.ts';
 import { type Library, libraryAt, libraryNamed } from './library.ts';
 import { REWRITER, rewriteSources, withGlobal } from './sources.ts';
 import type { Internal } from './wrap.ts';
@@ -61,9 +62,7 @@ const loaderOf =
   };
 
 export function patchSources(): void {
-  withGlobal(KEY, (at: number, url: string) =>
-    hooks[at]!.bind(undefined, libraryAt(url.startsWith('file:') ? fileURLToPath(url) : url)),
-  );
+  withGlobal(KEY, (at: number, url: string) => hooks[at]!.bind(undefined, libraryAt(pathOf(url))));
   rewriteSources((source, file) => patched(ofAllFormats, source, file));
 }
 

@@ -1,10 +1,11 @@
 // Each way in which a runner evaluates a file passes here, but for the loader of ES modules.
+
 import Module from 'node:module';
 import { dirname, isAbsolute, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import vm from 'node:vm';
 import { TEST_CODE } from '../../contract.ts';
 import { projectPath } from '../tool/settings.ts';
+import { pathOf } from './callers.ts';
 import { type Internal, wrap } from './wrap.ts';
 
 /** The bundle of `entries/rewrite.ts`. */
@@ -14,8 +15,6 @@ const globals: PropertyDescriptorMap = {};
 
 export const isTestCode = (file: string): boolean =>
   isAbsolute(file) && !file.includes('/node_modules/') && TEST_CODE.test(projectPath(file));
-
-const pathOf = (name: string): string => (name.startsWith('file:') ? fileURLToPath(name) : name);
 
 export const fileOf = (site: NodeJS.CallSite): string => pathOf(site.getFileName()!);
 

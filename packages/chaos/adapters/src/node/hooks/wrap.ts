@@ -25,3 +25,16 @@ export function onAssignment(owner: Internal, name: string, listener: (value: In
   };
   Object.defineProperty(owner, name, { configurable: true, enumerable: true, get: () => value, set });
 }
+
+/** As `wrap`, but an inherited method is looked up at each call, since `domain` and tracing agents replace it later. */
+export function around<Self extends object>(
+  prototype: Self,
+  name: string,
+  wrapper: (self: Self, given: readonly unknown[], proceed: () => unknown) => unknown,
+): void {
+  const own = Object.getOwnPropertyDescriptor(prototype, name);
+  function value(this: Self, ...given: unknown[]): unknown {
+    return wrapper(this, given, () => (own?.value ?? Object.getPrototypeOf(prototype)[name]).apply(this, given));
+  }
+  Object.defineProperty(prototype, name, { value, writable: true, configurable: true, enumerable: true });
+}

@@ -1,7 +1,8 @@
 import { ChildProcess } from 'node:child_process';
 import { accessSync, constants } from 'node:fs';
 import { canPreload, preloadOption } from '../../launch/preload.ts';
-import { around, quietly } from './hooks.ts';
+import { quietly } from '../../quietly.ts';
+import { around } from '../hooks/wrap.ts';
 
 interface Spawn {
   readonly file: string;

@@ -1,16 +1,10 @@
 import { isPromise } from 'node:util/types';
-import { quietly } from './hooks.ts';
-import { pathOf } from './source-maps.ts';
+import { quietly } from '../../quietly.ts';
+import { pathOf } from '../hooks/callers.ts';
+import { locate } from '../hooks/inspector.ts';
 
 // Older targets compile `await` to `yield`. A lazy query then starts in the compiler's helper, after its generator has left the stack.
 
-interface Location {
-  readonly scriptId: string;
-  readonly lineNumber: number;
-  readonly columnNumber: number;
-}
-
-const SHELF = Symbol.for('qflow-chaos.generator');
 const urlsOfScripts = new Map<string, string>();
 
 /** Tells which generator has just yielded a lazy query. It patches generators until it is closed. */
@@ -69,28 +63,17 @@ export function siteOfYield(generator: Generator, model: NodeJS.CallSite): NodeJ
   return Object.create(Object.fromEntries(names.map((name) => [name, () => answers[name] ?? null])));
 }
 
-/** A session in the same thread answers at once. */
-function locationOf(generator: Generator): Location {
+function locationOf(generator: Generator) {
   const session = new (require('node:inspector') as typeof import('node:inspector')).Session();
-  let location: Location | undefined;
   session.connect();
   try {
-    Reflect.set(globalThis, SHELF, generator);
-    session.post(
-      'Runtime.evaluate',
-      { expression: `globalThis[Symbol.for('${SHELF.description}')]` },
-      (_, { result }) =>
-        session.post('Runtime.getProperties', { objectId: result.objectId!, ownProperties: true }, (_, found) => {
-          location = found.internalProperties?.find(({ name }) => name === '[[GeneratorLocation]]')?.value?.value;
-        }),
-    );
-    if (!urlsOfScripts.has(location!.scriptId)) {
+    const location = locate(session, 'Generator', generator);
+    if (!urlsOfScripts.has(location.scriptId)) {
       session.on('Debugger.scriptParsed', ({ params }) => urlsOfScripts.set(params.scriptId, params.url));
       session.post('Debugger.enable');
     }
-    return location!;
+    return location;
   } finally {
-    Reflect.deleteProperty(globalThis, SHELF);
     session.disconnect();
   }
 }

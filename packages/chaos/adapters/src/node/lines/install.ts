@@ -1,7 +1,8 @@
 import { Server, Socket } from 'node:net';
 import type { Settings } from '../../contract.ts';
+import { quietly } from '../../quietly.ts';
+import { around } from '../hooks/wrap.ts';
 import { spareChildren } from './children.ts';
-import { around, quietly } from './hooks.ts';
 import { StacksFile } from './stacks-file.ts';
 import { errorsIn } from './store-errors.ts';
 

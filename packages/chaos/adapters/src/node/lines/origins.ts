@@ -1,8 +1,8 @@
 import { createHook, executionAsyncResource } from 'node:async_hooks';
 import { inspect } from 'node:util';
 import { runInNewContext } from 'node:vm';
+import { quietly } from '../../quietly.ts';
 import { Generators, siteOfYield, withoutHelpers } from './generators.ts';
-import { quietly } from './hooks.ts';
 
 /** A stack, and the origin of the promise, timer or socket whose callback has begun it. */
 export interface Origin {

@@ -1,9 +1,9 @@
 import fs from 'node:fs';
 import { findSourceMap, SourceMap, type SourceMapping } from 'node:module';
 import { dirname, isAbsolute, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import type { SourceFrame } from '../../failed-call.ts';
-import { quietly } from './hooks.ts';
+import { quietly } from '../../quietly.ts';
+import { pathOf } from '../hooks/callers.ts';
 
 /** Both numbers count from 1. */
 export interface Position {
@@ -22,8 +22,6 @@ export interface PlacedMap {
 // Tests mock these later.
 const { existsSync, readFileSync } = fs;
 const mapsOfFiles = new Map<string, PlacedMap | undefined>();
-
-export const pathOf = (name: string): string => (name.startsWith('file:') ? fileURLToPath(name) : name);
 
 /** The place in the source, where that file exists. Undefined for the code of Node.js itself. */
 export function frameOf(site: NodeJS.CallSite): SourceFrame | undefined {

@@ -2,7 +2,7 @@ import fs from 'node:fs';
 import { dirname } from 'node:path';
 import type { Settings } from '../../contract.ts';
 import type { FailedCall, StoreError } from '../../failed-call.ts';
-import { quietly } from './hooks.ts';
+import { quietly } from '../../quietly.ts';
 import { type Origin, Origins, sitesOf } from './origins.ts';
 import { frameOf } from './source-maps.ts';
 

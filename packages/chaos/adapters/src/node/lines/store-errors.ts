@@ -1,6 +1,6 @@
 import type { StoreProtocol } from '../../contract.ts';
 import type { StoreError } from '../../failed-call.ts';
-import { quietly } from './hooks.ts';
+import { quietly } from '../../quietly.ts';
 
 const OP_MSG = 2013;
 /** After the header, the flags, the kind of the section and the length of its document. */

@@ -1,8 +1,8 @@
 import { dirname, join } from 'node:path';
+import { quietly } from '../../quietly.ts';
 import { onLoad } from '../hooks/commonjs.ts';
 import type { Library } from '../hooks/library.ts';
 import type { Internal } from '../hooks/wrap.ts';
-import { quietly } from '../lines/hooks.ts';
 import { state } from '../pause/state.ts';
 import { presentFile } from '../runners/progress.ts';
 import { installedFile } from '../tool/settings.ts';

@@ -1,6 +1,7 @@
 // A child without an adapter, such as a browser, claims no port. Only Linux shows its listeners.
+
+import { quietly } from '../../quietly.ts';
 import { files } from '../hooks/originals.ts';
-import { quietly } from '../lines/hooks.ts';
 
 const LISTENING = '0A';
 

@@ -2,10 +2,10 @@
 import net from 'node:net';
 import { resolve } from 'node:path';
 import type { PassFile } from '../../contract.ts';
+import { quietly } from '../../quietly.ts';
 import { refusal } from '../guard/refusal.ts';
 import { files, setTimeout } from '../hooks/originals.ts';
 import { type Around, type Internal, wrap } from '../hooks/wrap.ts';
-import { quietly } from '../lines/hooks.ts';
 import { isManagingContainers, mayBeOfCase } from '../pause/state.ts';
 import { tell } from '../tool/channel.ts';
 import { isUnderTests, settings } from '../tool/settings.ts';

@@ -1,6 +1,6 @@
 import type { EgressLine } from '../../contract.ts';
+import { quietly } from '../../quietly.ts';
 import { files } from '../hooks/originals.ts';
-import { quietly } from '../lines/hooks.ts';
 import { settings } from '../tool/settings.ts';
 import { isLocal } from './hosts.ts';
 

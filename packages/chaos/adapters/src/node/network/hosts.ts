@@ -1,8 +1,8 @@
 // The Python adapter has the same rules in guard/hosts.py.
 import { isIP } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
+import { quietly } from '../../quietly.ts';
 import { files } from '../hooks/originals.ts';
-import { quietly } from '../lines/hooks.ts';
 import { settings } from '../tool/settings.ts';
 
 const LOOPBACK = /^((.+\.)?localhost|127(\.\d+){3}|0\.0\.0\.0|::1?)$/;

@@ -1,7 +1,7 @@
 import type { EventEmitter } from 'node:events';
 import { Server, type Socket } from 'node:net';
+import { quietly } from '../../quietly.ts';
 import { wrap } from '../hooks/wrap.ts';
-import { quietly } from '../lines/hooks.ts';
 import { isInApplication } from '../pause/state.ts';
 import { followTool } from '../tool/channel.ts';
 import { claim, isClaimed, release } from '../tool/claims.ts';

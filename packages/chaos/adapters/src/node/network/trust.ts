@@ -1,7 +1,7 @@
 import tls from 'node:tls';
+import { quietly } from '../../quietly.ts';
 import { files } from '../hooks/originals.ts';
 import { wrap } from '../hooks/wrap.ts';
-import { quietly } from '../lines/hooks.ts';
 
 const FIRST_CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/;
 

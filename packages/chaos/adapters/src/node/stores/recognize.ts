@@ -15,7 +15,7 @@ const BELOW_DRIVERS =
   /^node:(net|_tls_wrap|internal\/tls|async_hooks)|\/node_modules\/(@opentelemetry|dd-trace|@mswjs\/interceptors)\//;
 
 const { stores } = settings.tests;
-const firstOf = (protocol: StoreProtocol) => stores.find((store) => store.protocol === protocol);
+export const firstOf = (protocol: string) => stores.find((store) => store.protocol === protocol);
 const protocolWith = (fits: (protocol: Protocol) => boolean) =>
   (Object.keys(PROTOCOLS) as StoreProtocol[]).find((name) => fits(PROTOCOLS[name]));
 

@@ -1,11 +1,13 @@
 // The containers of the tests start as always, but the run's store takes the place of a store's container, which stays idle.
+
 import type { OwnStore, StoreProtocol } from '../../contract.ts';
+import { quietly } from '../../quietly.ts';
 import { onLoad } from '../hooks/commonjs.ts';
 import { type Around, type Internal, wrap } from '../hooks/wrap.ts';
 import { managingContainers, mayBeOfCase } from '../pause/state.ts';
 import { tell } from '../tool/channel.ts';
 import { claim } from '../tool/claims.ts';
-import { settings } from '../tool/settings.ts';
+import { firstOf } from './recognize.ts';
 
 const USUAL_PORTS: Readonly<Record<StoreProtocol, number>> = {
   postgres: 5432,
@@ -21,18 +23,8 @@ export PGPASSWORD="$POSTGRES_PASSWORD"
 pg_dumpall -h 127.0.0.1 -U "$0" -l "$1" --roles-only --no-role-passwords 2>/dev/null &&
   pg_dump -h 127.0.0.1 -U "$0" -d "$1" --inserts 2>/dev/null`;
 
-const firstOf = (protocol: string) => settings.tests.stores.find((store) => store.protocol === protocol);
-
 /** Its calls to the engine, to Ryuk and to its ports are no outside calls of the tests. */
 const managing: Around = (call, args) => (mayBeOfCase() ? call(...args) : managingContainers.run(true, call, ...args));
-
-function mappedPortOf(started: Internal, port: number): number | undefined {
-  try {
-    return started.getMappedPort(port);
-  } catch {
-    return undefined;
-  }
-}
 
 async function contentOf(started: Internal, { protocol }: OwnStore, variables: Readonly<Record<string, string>>) {
   if (protocol === 'mysql') return { database: variables.MYSQL_DATABASE ?? variables.MARIADB_DATABASE };
@@ -46,7 +38,7 @@ async function contentOf(started: Internal, { protocol }: OwnStore, variables: R
 async function replaceByStores(started: Internal, variables: Readonly<Record<string, string>>): Promise<void> {
   for (const [protocol, port] of Object.entries(USUAL_PORTS)) {
     const store = firstOf(protocol);
-    const mapped = mappedPortOf(started, port);
+    const mapped = quietly(() => started.getMappedPort(port));
     if (store === undefined || mapped === undefined) continue;
     // With `withReuse`, each start gives the same container, and the tests expect the data that they have left.
     const isNew = claim(`container-${started.getId()}-${store.name}`);

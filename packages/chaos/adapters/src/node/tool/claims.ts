@@ -1,6 +1,8 @@
 // Facts that the processes of one command share. Each is a link to the id of its process, since a link is made atomically.
+
 import { join } from 'node:path';
 import { claimsFolderOf } from '../../contract.ts';
+import { quietly } from '../../quietly.ts';
 import { files, kill } from '../hooks/originals.ts';
 import { settings } from './settings.ts';
 
@@ -18,19 +20,8 @@ export function claim(name: string): boolean {
   }
 }
 
-export function release(name: string): void {
-  try {
-    files.unlinkSync(join(folder, name));
-  } catch {
-    // No process has claimed it.
-  }
-}
+export const release = (name: string): void => quietly(() => files.unlinkSync(join(folder, name)));
 
-/** By a process that still runs. */
-export function isClaimed(name: string): boolean {
-  try {
-    return kill(Number(files.readlinkSync(join(folder, name))), 0);
-  } catch {
-    return false;
-  }
-}
+/** Whether a process that still runs holds this claim. */
+export const isClaimed = (name: string): boolean =>
+  quietly(() => kill(Number(files.readlinkSync(join(folder, name))), 0)) ?? false;

@@ -1,5 +1,6 @@
 import { isAbsolute, relative } from 'node:path';
 import { SETTINGS_VARIABLE, type Settings } from '../../contract.ts';
+import { quietly } from '../../quietly.ts';
 import { files } from '../hooks/originals.ts';
 
 export const settings: Required<Settings> = JSON.parse(process.env[SETTINGS_VARIABLE]!);
@@ -26,10 +27,5 @@ export function shortPath(path: string): string {
 export const projectPath = (path: string): string => relative(root, path);
 
 /** @param folder is searched before the working directory */
-export function installedFile(specifier: string, folder = process.cwd()): string | undefined {
-  try {
-    return require.resolve(specifier, { paths: [folder, process.cwd()] });
-  } catch {
-    return undefined;
-  }
-}
+export const installedFile = (specifier: string, folder = process.cwd()): string | undefined =>
+  quietly(() => require.resolve(specifier, { paths: [folder, process.cwd()] }));

@@ -9,7 +9,10 @@
  * The function is loaded already, and may be private. So a breakpoint at its start wraps the callback, in a condition that is
  * never true. That works for each format of module, and under each runner.
  */
+
 import type { Session } from 'node:inspector';
+import { quietly } from '../../quietly.ts';
+import { ask } from '../hooks/inspector.ts';
 import { monotonicMs } from '../hooks/originals.ts';
 import { withGlobal } from '../hooks/sources.ts';
 import { type Internal, wrapped } from '../hooks/wrap.ts';
@@ -62,12 +65,7 @@ function openSession(): Session {
   return opened;
 }
 
-/** A session in the same thread answers at once. */
-function post(method: string, parameters: object): Internal {
-  let reply: object | undefined;
-  session!.post(method, parameters, (_, result) => (reply = result));
-  return reply ?? {};
-}
+const post = (method: string, parameters: object): Internal => quietly(() => ask(session!, method, parameters)) ?? {};
 
 function inTransaction(callback: unknown): unknown {
   if (typeof callback !== 'function') return callback;

@@ -5,6 +5,7 @@ from collections.abc import Callable
 from types import FunctionType, MethodType
 from typing import Any
 
+from ...hooks import is_instance
 from ...tool.project_files import file_of, is_library
 from .. import deliveries
 from ..definitions import definition_of
@@ -27,7 +28,7 @@ entry_makers: dict[str | None, Callable[[Any], Entry | None]] = {}
 def _kind_of(value: Any) -> tuple[str, str] | None:
     """Returns the queue of a task, and the attribute that holds its function."""
     for module, name, queue, attribute in _TASKS:
-        if module in sys.modules and issubclass(type(value), getattr(sys.modules[module], name, ())):
+        if is_instance(value, module, name):
             return queue, attribute
     return None
 
