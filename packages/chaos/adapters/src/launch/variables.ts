@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { basename, delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { claimsFolderOf, SETTINGS_VARIABLE, type Settings } from '../contract.ts';
+import { withHosts } from './hosts.ts';
 import { canPreload, type Launch, preloadOption } from './preload.ts';
 import { pathWithStandIn, writeStandIn } from './stand-in.ts';
 import { turboVariables } from './turbo.ts';
@@ -10,7 +11,7 @@ const pathOf = (name: string): string => fileURLToPath(new URL(`../../dist/adapt
 
 /** Loads the adapters into each Python and Node.js process of a command. @param own its other variables, whose values stay */
 export const adapterVariables = (settings: Settings, own: Readonly<Record<string, string | undefined>>) => ({
-  [SETTINGS_VARIABLE]: JSON.stringify(settings),
+  [SETTINGS_VARIABLE]: JSON.stringify(withHosts(settings)),
   NODE_OPTIONS: [preloadOption(pathOf('node.cjs')), own.NODE_OPTIONS].filter(Boolean).join(' '),
   PYTHONPATH: [pathOf('python'), own.PYTHONPATH].filter(Boolean).join(delimiter),
   // npm's search for updates would count as a refused call of the application.
@@ -33,7 +34,7 @@ const RUNS_SCRIPTS = /^(?:(?:ba|da|z)?sh|env|make|just|task|turbo|pnpm|bun)$|\.s
 
 /** Keeps the adapter in the scripts that a command of tests starts. It writes into the folder of the claims. */
 export function prepareScripts(settings: Settings, executable: string, path: string | undefined) {
-  writeStandIn(settings, pathOf('node.cjs'));
+  writeStandIn(withHosts(settings), pathOf('node.cjs'));
   return {
     ...(path !== undefined && RUNS_SCRIPTS.test(basename(executable)) && { PATH: pathWithStandIn(settings, path) }),
     ...turboVariables(join(claimsFolderOf(settings), 'turbo')),

@@ -1,48 +1,38 @@
-"""Names, routes and placeholder addresses. The Node.js adapter has the same rules in network/hosts.ts."""
+"""Looks hosts up in the rules of launch/hosts.ts. One table of cases tests this module and network/hosts.ts."""
 
 import re
-from _socket import AF_INET, AF_INET6, gethostname, inet_ntoa, inet_pton
-from binascii import crc32
+from _socket import AF_INET, AF_INET6, inet_ntoa, inet_pton
 from contextlib import suppress
 from typing import Any
 
 from ..tool import run
 
-_LOOPBACK = re.compile(r"(.+\.)?localhost|127(\.\d+){3}|0(\.0\.0\.0)?|::1?")
 _MOST_NAMES = 10_000
 
 routes: list[dict[str, Any]] = run.egress.get("routes", [])
-_names_by_address: dict[str, str] = {}
-
-
-def _names_of_machine() -> set[str]:
-    own = gethostname().lower()
-    names = {own}
-    with suppress(OSError), open("/etc/hosts", encoding="latin-1") as lines:
-        for words in (line.partition("#")[0].lower().split() for line in lines):
-            if words and (_LOOPBACK.fullmatch(words[0]) or own in words):
-                names.update(words)
-    return names
-
-
-of_machine = _names_of_machine()
+# The address of an interface joins these once the program has asked the system for it.
+local: set[str] = set(run.hosts["local"])
+_loopback = re.compile(run.hosts["loopback"])
+_placeholders: dict[str, str] = run.hosts["placeholders"]
+_routed_names = {address: name for name, address in _placeholders.items()}
+_looked_up_names: dict[str, str] = {}
 
 
 def name_of(host: object) -> str:
-    """In the spelling of routes. An address from a lookup gives the name that was looked up."""
+    """Spells a host as routes do. An address from a lookup gives the name that was looked up."""
     text = host.decode("latin-1") if isinstance(host, bytes | bytearray) else str(host or "")
     plain = text.lower().removesuffix(".") or "localhost"
     if "." in plain:
         plain = plain.removeprefix("::ffff:")
-    return _names_by_address.get(plain, plain)
+    return _routed_names.get(plain) or _looked_up_names.get(plain, plain)
 
 
 def is_local(name: str) -> bool:
-    return name in of_machine or bool(_LOOPBACK.fullmatch(name))
+    return name in local or bool(_loopback.fullmatch(name))
 
 
 def address_of(name: str, port: object) -> str:
-    """As the tool spells it."""
+    """Spells an address as the tool does."""
     return f"{'localhost' if is_local(name) else name}:{port}"
 
 
@@ -71,26 +61,27 @@ def routed_port(name: str, port: object) -> int | None:
 
 
 def remember(address: str, name: str) -> None:
-    if len(_names_by_address) >= _MOST_NAMES:
-        _names_by_address.clear()
+    if len(_looked_up_names) >= _MOST_NAMES:
+        _looked_up_names.clear()
     if not is_local(address):
-        _names_by_address[address] = name
+        _looked_up_names[address] = name
 
 
 def placeholder_of(name: str) -> str | None:
-    """The answer to a lookup that must not leave the machine: a reserved address, which no hooked socket dials.
+    """Answers a lookup that must not leave the machine with a reserved address, which no hooked socket dials.
 
-    An unnamed host gets one too, so that its refusal can name the port.
+    The tool cannot list the names under a wildcard, or the unnamed ones, whose refusal should name the port.
+    These get their FNV hash in 241.0.0.0/8.
     """
+    if name in _placeholders:
+        return _placeholders[name]
     if run.refuses and name.endswith(".localhost") and not has_route(name):
         return run.HOST
     if name == "localhost" or is_address(name) or not (has_route(name) or (run.refuses and not is_local(name))):
         return None
-    address = inet_ntoa(b"\xf0" + crc32(name.encode(errors="replace")).to_bytes(4, "big")[1:])
+    digest = 1
+    for byte in name.encode(errors="replace"):
+        digest = (digest ^ byte) * 16_777_619 % 2**32
+    address = inet_ntoa(b"\xf1" + digest.to_bytes(4, "big")[:3])
     remember(address, name)
     return address
-
-
-# One process may look up a name that another dials.
-for _route in routes:
-    placeholder_of(_route["host"])

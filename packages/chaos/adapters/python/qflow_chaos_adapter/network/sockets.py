@@ -54,7 +54,7 @@ def _connect_udp(connect: Any, link: Any, address: Any) -> Any:
     result = connect(link, address)
     # In a namespace that takes every address for its own, both ends are the same.
     if (own := link.getsockname()[0]) != address[0]:
-        hosts.of_machine.add(own)
+        hosts.local.add(own)
     return result
 
 

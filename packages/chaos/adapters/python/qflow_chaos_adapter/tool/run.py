@@ -10,7 +10,8 @@ ADAPTER_FOLDER = os.path.dirname(os.path.dirname(os.path.dirname(__file__)))
 
 _settings = json.loads(os.environ["QFLOW_CHAOS_ADAPTER"])
 directory: str = os.path.realpath(_settings["directory"])
-# Each is empty where the contract has none.
+hosts: dict[str, Any] = _settings["hosts"]
+# Each of these three parts is empty where the run has none.
 settings: dict[str, Any] = _settings.get("tests", {})
 egress: dict[str, Any] = _settings.get("egress", {})
 coverage: dict[str, Any] = _settings.get("coverage", {})

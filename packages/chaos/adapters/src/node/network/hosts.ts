@@ -1,39 +1,35 @@
-// The Python adapter has the same rules in guard/hosts.py.
+// Looks hosts up in the rules of launch/hosts.ts. tests/adapters/egress/hosts.system.test.ts holds both adapters to one table.
 import { isIP } from 'node:net';
-import { hostname, networkInterfaces } from 'node:os';
-import { quietly } from '../../quietly.ts';
-import { files } from '../hooks/originals.ts';
+import os from 'node:os';
+import { type Internal, wrap } from '../hooks/wrap.ts';
 import { settings } from '../tool/settings.ts';
 
-const LOOPBACK = /^((.+\.)?localhost|127(\.\d+){3}|0\.0\.0\.0|::1?)$/;
 const MOST_NAMES = 10_000;
 
 const routes = settings.egress?.routes ?? [];
-const namesByAddress = new Map<string, string>();
-let ofMachine: ReadonlySet<string> | undefined;
+const loopback = new RegExp(settings.hosts.loopback);
+const local = new Set(settings.hosts.local);
+const placeholders = new Map(Object.entries(settings.hosts.placeholders));
+const routedNames = new Map([...placeholders].map(([name, address]) => [address, name]));
+const lookedUpNames = new Map<string, string>();
 
-/** In the spelling of routes. An address from a lookup gives the name that was looked up. */
+/** Spells a host as routes do. An address from a lookup gives the name that was looked up. */
 export function nameOf(host: string | undefined): string {
   const plain = String(host || 'localhost')
     .toLowerCase()
-    .replace(/^\[|\]$|\.$|^::ffff:(?=\d+\.)/g, '');
-  return namesByAddress.get(plain) ?? plain;
+    .replace(/\.$|^::ffff:(?=\d+\.)/g, '');
+  return routedNames.get(plain) ?? lookedUpNames.get(plain) ?? plain;
 }
 
-export function isLocal(name: string): boolean {
-  if (LOOPBACK.test(name)) return true;
-  ofMachine ??= new Set(namesOfMachine());
-  return ofMachine.has(name);
-}
+export const isLocal = (name: string): boolean => local.has(name) || loopback.test(name);
 
-function namesOfMachine(): readonly string[] {
-  const own = hostname().toLowerCase();
-  const aliases = (quietly(() => files.readFileSync('/etc/hosts', 'utf8')) ?? '')
-    .split('\n')
-    .map((line) => line.replace(/#.*/, '').trim().toLowerCase().split(/\s+/))
-    .filter((words) => LOOPBACK.test(words[0]!) || words.includes(own));
-  const interfaces = Object.values(quietly(networkInterfaces) ?? {}).flat();
-  return [own, ...aliases.flat(), ...interfaces.map((one) => one!.address)];
+/** The address of an interface counts as local once the program has asked the system for it. */
+export function watchInterfaces(): void {
+  wrap(os, 'networkInterfaces', (list) => {
+    const interfaces = list();
+    for (const { address } of Object.values<Internal>(interfaces).flat()) local.add(address);
+    return interfaces;
+  });
 }
 
 const matches = (pattern: string, name: string): boolean =>
@@ -46,23 +42,21 @@ export const routedPort = (name: string, port: number): number | undefined =>
 
 export function remember(address: string, name: string): void {
   if (isLocal(address)) return;
-  if (namesByAddress.size >= MOST_NAMES) namesByAddress.delete(namesByAddress.keys().next().value!);
-  namesByAddress.set(address, name);
+  if (lookedUpNames.size >= MOST_NAMES) lookedUpNames.delete(lookedUpNames.keys().next().value!);
+  lookedUpNames.set(address, name);
 }
 
 /**
- * The answer to a lookup that must not leave the machine. An unnamed host gets one too, so that its refusal can name the port.
- * The address lies in a reserved range, and no hooked socket dials it.
+ * Answers a lookup that must not leave the machine with a reserved address, which no hooked socket dials. The tool cannot list the
+ * names under a wildcard, or the unnamed ones, whose refusal should name the port. These get their FNV hash in 241.0.0.0/8.
  */
 export function placeholderOf(name: string): string | undefined {
+  if (placeholders.has(name)) return placeholders.get(name);
   if (name === 'localhost' || isIP(name)) return undefined;
   if (settings.egress?.refuses && name.endsWith('.localhost') && !hasRoute(name)) return '127.0.0.1';
   if (!hasRoute(name) && (!settings.egress?.refuses || isLocal(name))) return undefined;
   const hash = Buffer.from(name).reduce((sum, byte) => Math.imul(sum ^ byte, 16_777_619), 1);
-  const address = [240, hash >>> 24, (hash >>> 16) & 255, (hash >>> 8) & 255].join('.');
+  const address = [241, hash >>> 24, (hash >>> 16) & 255, (hash >>> 8) & 255].join('.');
   remember(address, name);
   return address;
 }
-
-// One thread or process may look up a name that another dials.
-for (const { host } of routes) placeholderOf(host);

@@ -4,6 +4,7 @@ import { followChildren, followThreads } from '../guard/children.ts';
 import { isUnderTests, mayRefuse, settings, sharesFiles } from '../tool/settings.ts';
 import { guardConnections } from './connections.ts';
 import { logPid } from './egress-log.ts';
+import { watchInterfaces } from './hosts.ts';
 import { guardLookups } from './lookups.ts';
 import { guardOpenConnections } from './open-connections.ts';
 import { watchListeners } from './own-ports.ts';
@@ -19,6 +20,7 @@ export function guardNetwork(isLauncher: boolean): void {
     if (isUnderTests || egress?.passFile) guardOpenConnections();
     guardUdp();
     watchListeners();
+    watchInterfaces();
     if (egress) guardLookups();
     if (egress?.trustFile) trustRun(egress.trustFile);
     if (mayRefuse || isUnderTests) followChildren();

@@ -1,9 +1,10 @@
 import { isAbsolute, relative } from 'node:path';
 import { SETTINGS_VARIABLE, type Settings } from '../../contract.ts';
+import type { Hosts } from '../../launch/hosts.ts';
 import { quietly } from '../../quietly.ts';
 import { files } from '../hooks/originals.ts';
 
-export const settings: Required<Settings> = JSON.parse(process.env[SETTINGS_VARIABLE]!);
+export const settings: Required<Settings> & { readonly hosts: Hosts } = JSON.parse(process.env[SETTINGS_VARIABLE]!);
 
 /** A server has no `tests`, so the modules that it loads ask this first. */
 export const isUnderTests = settings.tests !== undefined;
