@@ -1,3 +1,5 @@
+import { isLoopback } from '@qflow/host/child';
+
 /** A written answer. Without a body it has the fields of its request, and a fresh id. */
 export interface Stub {
   /** `*` stands for any. */
@@ -27,11 +29,10 @@ export interface Rule {
 /** A host without a port stands for these. */
 export const WEB_PORTS = [443, 80];
 
-export const normalHost = (host: string): string =>
-  host
-    .toLowerCase()
-    .replace(/^\[|[\].]$/g, '')
-    .replace(/^(127(\.\d+){3}|::1)$/, 'localhost');
+export function normalHost(host: string): string {
+  const plain = host.toLowerCase().replace(/^\[|[\].]$/g, '');
+  return isLoopback(plain) ? 'localhost' : plain;
+}
 
 export const hasStandIn = ({ stubs, records }: Rule): boolean => stubs !== undefined || records === true;
 

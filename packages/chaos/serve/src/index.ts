@@ -1,4 +1,4 @@
-export { type Access, hostnameOf, inUrl, isLoopback } from './http/guard.ts';
+export { type Access, hostnameOf, inUrl } from './http/guard.ts';
 export { httpServer } from './http/server.ts';
 export { describeSchedule } from './schedules/describe.ts';
 export type { Host } from './serve/context.ts';

@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
+import { isLoopback } from '@qflow/host/child';
 import { keepOf } from '@qflow/runner/results';
 import type { Io } from '@qflow/runner/terminal';
 import { exitCodes, WrongValue } from '@qflow/runner/terminal';
@@ -13,7 +14,6 @@ import {
   describeSchedule,
   httpServer,
   inUrl,
-  isLoopback,
   lockResults,
   openService,
   realHost,

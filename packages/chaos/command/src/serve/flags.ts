@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
+import { isLoopback } from '@qflow/host/child';
 import type { Io } from '@qflow/runner/terminal';
 import { WrongValue } from '@qflow/runner/terminal';
-import { type Access, hostnameOf, inUrl, isLoopback } from '@qflow/serve';
+import { type Access, hostnameOf, inUrl } from '@qflow/serve';
 
 export interface ServeFlags {
   readonly config: string;

@@ -1,5 +1,6 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
+import { isLoopback } from '@qflow/host/child';
 import { Refusal } from '../serve/refusal.ts';
 
 export interface Access {
@@ -9,7 +10,6 @@ export interface Access {
 }
 
 export const inUrl = (host: string): string => (host.includes(':') ? `[${host}]` : host);
-export const isLoopback = (name: string): boolean => /^(localhost|127(\.\d{1,3}){3}|\[::1\])$/.test(name);
 const withoutMapping = (address = ''): string => address.replace(/^::ffff:/, '');
 
 /** The name in `name` or `name:port`. Empty if the text is neither. */

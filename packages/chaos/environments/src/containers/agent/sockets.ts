@@ -1,4 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
+import { isLoopback } from '@qflow/host/child';
 import { PROBE_PORT } from './kernel.ts';
 
 const ESTABLISHED = '01';
@@ -57,6 +58,6 @@ export function dialled(): readonly { readonly host: string; readonly port: numb
   const found = all
     .filter(({ peer, port }) => isIpv4(peer) && port >= FIRST_CLIENT_PORT && !served.includes(port))
     .map(({ peer, peerPort }) => ({ host: dotted(peer), port: peerPort }))
-    .filter(({ host }) => !host.startsWith('127.'));
+    .filter(({ host }) => !isLoopback(host));
   return [...new Map(found.map((one) => [JSON.stringify(one), one])).values()];
 }

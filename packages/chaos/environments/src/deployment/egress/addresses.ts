@@ -11,8 +11,6 @@ type Routes = Egress['routes'];
 
 export const LOOPBACK = ['127.0.0.1', '::1'];
 
-export const isLoopback = (host: string): boolean => host === '::1' || (isIP(host) === 4 && host.startsWith('127.'));
-
 export const keyOf = ({ host, port }: Address): string => `${host} ${port}`;
 
 /** No real host has an address in 198.18.0.0/15 (RFC 2544). Many senders of webhooks refuse loopback and private addresses. */

@@ -1,6 +1,7 @@
 import type { ProcessIdentity } from '@qflow/core';
 import { membersOf, type OpenSocket, processChanges, socketsOf, socketTable } from '@qflow/host';
-import { isLoopback, keyOf } from './addresses.ts';
+import { isLoopback } from '@qflow/host/child';
+import { keyOf } from './addresses.ts';
 import { Attempts } from './attempts.ts';
 
 /** Scans take this share of the time, after a burst that covers the recording of a few requests. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { addressFrom, isLoopback, listeningAddress } from './address.ts';
+import { addressFrom, listeningAddress } from './address.ts';
 
 const atHome = { host: '127.0.0.1', beyondLoopback: false };
 
@@ -33,9 +33,4 @@ test.each([
   ['host:no-such-service', 'this machine knows no service "no-such-service"'],
 ])('%s is no address', async (text, error) => {
   await expect(addressFrom(text, 'upstream')).rejects.toThrow(error);
-});
-
-test('tells its own addresses from others', () => {
-  expect(['127.0.0.1', '127.255.0.1', '::1', '::ffff:127.0.0.1'].every(isLoopback)).toBe(true);
-  expect(['0.0.0.0', '::', '10.0.0.1', '128.0.0.1', 'fe80::1'].some(isLoopback)).toBe(false);
 });

@@ -1,6 +1,7 @@
 import { lookup } from 'node:dns/promises';
 import { readFile } from 'node:fs/promises';
-import { BlockList, isIP, isIPv6 } from 'node:net';
+import { isIP, isIPv6 } from 'node:net';
+import { isLoopback } from '@qflow/host/child';
 import type { Address } from '../../deployment/links/gate.ts';
 import { ApiError } from './api-error.ts';
 
@@ -38,12 +39,6 @@ async function portOf(port: string, text: string): Promise<number> {
   }
   return known;
 }
-
-const loopback = new BlockList();
-loopback.addSubnet('127.0.0.0', 8);
-loopback.addAddress('::1', 'ipv6');
-
-export const isLoopback = (address: string): boolean => loopback.check(address, isIPv6(address) ? 'ipv6' : 'ipv4');
 
 /** The address behind a name of a host, IPv4 where it has one. @throws the system's error when nobody knows it */
 export async function resolved(host: string): Promise<string> {

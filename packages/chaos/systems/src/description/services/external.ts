@@ -1,5 +1,5 @@
-import { isIPv4 } from 'node:net';
 import type { Listening, Service } from '@qflow/core';
+import { isLoopback } from '@qflow/host/child';
 import { protocols } from '@qflow/protocols';
 
 export type Address = Listening['link'];
@@ -33,10 +33,6 @@ const authority = /^([a-z][a-z\d+.-]*:\/\/(?:[^\s/?#@\\]*@)?)(?:[\w.-]+|\[[\da-f
 /** The same URL, letter for letter, at another address. */
 export const movedTo = (url: string, { host, port }: Address): string =>
   url.replace(authority, (_, start: string) => `${start}${host.includes(':') ? `[${host}]` : host}:${port}`);
-
-/** By the text alone: a name that resolves to loopback today may not tomorrow. */
-const isLoopback = (host: string): boolean =>
-  host.toLowerCase() === 'localhost' || host === '::1' || (isIPv4(host) && host.startsWith('127.'));
 
 /** Why a service cannot have this URL, or null. The message never quotes credentials. */
 export function mistakeInUrl(url: string, allowRemoteWrites: boolean): string | null {

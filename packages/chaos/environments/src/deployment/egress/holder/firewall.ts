@@ -1,10 +1,11 @@
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
+import { isLoopback } from '@qflow/host/child';
 import type { Address } from '../../links/gate.ts';
 import { type NftSession, nftSession } from '../../linux/nft-session.ts';
 import { spawnHere } from '../../linux/programs.ts';
-import { type Exit, isLoopback } from '../addresses.ts';
+import type { Exit } from '../addresses.ts';
 
 export interface Firewall {
   /** The exits that need no listener. */

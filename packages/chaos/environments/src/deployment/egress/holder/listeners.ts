@@ -1,7 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
+import { isLoopback } from '@qflow/host/child';
 import { socketTable } from '@qflow/host/programs';
 import type { Address } from '../../links/gate.ts';
-import { isLoopback, keyOf, LOOPBACK } from '../addresses.ts';
+import { keyOf, LOOPBACK } from '../addresses.ts';
 
 const POLL_MS = 15;
 const LONGEST_PAUSE_MS = 250;

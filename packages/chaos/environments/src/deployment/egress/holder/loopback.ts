@@ -1,7 +1,8 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { isIPv6 } from 'node:net';
+import { isLoopback } from '@qflow/host/child';
 import { run } from '../../linux/programs.ts';
-import { type Exit, isLoopback } from '../addresses.ts';
+import type { Exit } from '../addresses.ts';
 
 /**
  * Brings up the only device of this namespace. Resolves with the exits whose addresses it has: a kernel may lack IPv6.

@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import type { Egress } from '@qflow/core';
-import { serve } from '@qflow/host/child';
+import { isLoopback, serve } from '@qflow/host/child';
 import { forward, leadTo } from '../../gateway.ts';
 import type { Address } from '../../links/gate.ts';
-import { type Exit, exitsOf, isLoopback, keyOf } from '../addresses.ts';
+import { type Exit, exitsOf, keyOf } from '../addresses.ts';
 import type { Attempted } from '../attempts.ts';
 import { type Firewall, openFirewall } from './firewall.ts';
 import { Listeners } from './listeners.ts';

@@ -2,8 +2,9 @@ import { chmodSync, existsSync, mkdtempSync, readFileSync, realpathSync, rmSync,
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Egress } from '@qflow/core';
+import { isLoopback } from '@qflow/host/child';
 import { run } from '../../linux/programs.ts';
-import { isLoopback, routedAddressOf } from '../addresses.ts';
+import { routedAddressOf } from '../addresses.ts';
 import { NAME_SERVER, SEARCH_DOMAIN } from './names.ts';
 
 /** Of Debian, Fedora, SUSE and Alpine. */
