@@ -1,4 +1,9 @@
-"""The adapter of Qflow Chaos for Python. `contract.ts` has its contract."""
+"""The adapter of Qflow Chaos for Python. It runs inside the user's process, and uses only the standard library.
+
+Under `qflow-chaos test -- pytest`, sitecustomize.py calls `install`. The adapter then tells the tool of each request
+of a test, and pauses the test while the tool repeats that request under faults. Start reading at `pause`.
+`contract.ts` has the messages, `libraries.py` the hooks, and `.importlinter` the layers.
+"""
 
 from . import launchers
 from .lines import drivers

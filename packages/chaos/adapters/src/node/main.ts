@@ -1,3 +1,6 @@
+// The adapter of Qflow Chaos for Node.js, which NODE_OPTIONS loads into each process of the user. Under `qflow-chaos test -- jest`, it
+// tells the tool of each request of a test, and pauses the test while the tool repeats that request under faults. Start reading at
+// pause/pause.ts. contract.ts has the messages, and install.ts lists the hooks.
 import { SETTINGS_VARIABLE, type Settings } from '../contract.ts';
 import { quietly } from '../quietly.ts';
 import { installLines } from './lines/install.ts';

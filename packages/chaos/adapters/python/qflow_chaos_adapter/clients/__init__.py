@@ -1,4 +1,6 @@
-"""Sees each request of a test's client, and sends the requests of cases in the same way."""
+"""Sees each request of a test client, and sends the requests of cases in the same way. For `client.post("/pay")`, the
+hook offers the request to `pause`, with a function that calls the same application again.
+"""
 
 from urllib.parse import quote
 

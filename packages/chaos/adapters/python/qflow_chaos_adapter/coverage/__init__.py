@@ -1,4 +1,6 @@
-"""Tells which functions of the changed files run."""
+"""Tells which functions of the changed files run, for `--since`. If a commit changes `pay`, its first call appends its
+file and line to a log, and the tool chooses the requests that have reached it.
+"""
 
 import sys
 from typing import Any

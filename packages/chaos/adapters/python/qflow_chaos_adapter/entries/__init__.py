@@ -1,4 +1,6 @@
-"""Offers the tasks, commands, views and functions that a test calls, as the clients offer its requests."""
+"""Offers the tasks, commands, views and functions that a test calls, as `clients` offers its requests. The call
+`send_invoice(7)` in a test travels as a POST with its arguments, and each case calls the function again.
+"""
 
 from ..forks import server
 from ..tool.serving import Request, Response

@@ -14,7 +14,7 @@ from typing import Any
 
 from ..tool.project_files import file_of, is_library
 
-# So many decorators may lie around a function.
+# The most decorators that may lie around a function.
 _MOST_DEPTH = 6
 
 

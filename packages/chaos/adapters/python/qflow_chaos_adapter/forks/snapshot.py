@@ -1,4 +1,8 @@
-"""The first fork of a pause. It serves no request, so each of its own forks starts with the memory of the test."""
+"""The first fork of a pause. It serves no request, so each of its own forks starts with the memory of the test.
+
+The test forks the snapshot, and the snapshot forks a worker, which serves the two purchases of a race. At the reset,
+the snapshot kills that worker, puts its files back, and forks a new one for the next case.
+"""
 
 import gc
 import signal

@@ -1,4 +1,6 @@
-"""Takes routes and uncaught errors from the frameworks, whichever client calls them."""
+"""Takes routes and uncaught errors from web frameworks, whichever client calls them. So the tool knows `/cards/7/spend`
+as the endpoint `/cards/{id}/spend`, and gets the stack behind a 500.
+"""
 
 import re
 

@@ -1,4 +1,7 @@
-"""The means of every hook. An internal that a library lacks stops a run of tests as a misfit."""
+"""Patches libraries once the application imports them. After `register("httpx", "clients.httpx:install")`, an `import
+httpx` calls that function, which replaces methods through `wrap`. If this version of the library lacks one, a run of
+tests stops with the cause `misfit`.
+"""
 
 import sys
 from collections.abc import Callable, Iterator

@@ -9,7 +9,7 @@ from select import poll
 
 __all__ = ["RLock", "allocate_lock", "at_start", "count_threads", "poll", "start_new_thread"]
 
-# The hooks of `threading` do not reach these threads.
+# Each new thread calls these functions first, since the hooks of `threading` do not reach it.
 at_start: list[Callable[[bool], None]] = []
 
 

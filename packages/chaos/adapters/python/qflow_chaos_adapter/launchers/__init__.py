@@ -1,4 +1,6 @@
-"""Python runs only the first sitecustomize.py, and launchers such as opentelemetry-instrument put their own first."""
+"""Keeps the adapter in programs that a launcher starts. Python runs only the first sitecustomize.py, so when
+opentelemetry-instrument puts its own folder first in PYTHONPATH, the adapter moves back to the front.
+"""
 
 import os
 from functools import wraps

@@ -24,7 +24,7 @@ def running_frames() -> Iterator[FrameType]:
 
 
 def frames_awaiting(task: Any) -> Iterator[FrameType]:
-    """Of a suspended task."""
+    """The callers of a suspended task."""
     yield from _suspended(task.get_coro())
     with suppress(Exception):
         yield from _waiters_of(task, {task})

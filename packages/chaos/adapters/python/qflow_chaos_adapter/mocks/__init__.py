@@ -1,4 +1,7 @@
-"""Reports the parts of the application that its tests replace, which the cases therefore do not test."""
+"""Reports the parts of the application that its tests replace, and that cases therefore do not test. If a test patches
+`stripe.Charge.create`, each request of a case gets the answers that the mock had left at the pause, and the tool
+hears its name.
+"""
 
 from .. import tool
 from ..tool import serving

@@ -1,4 +1,7 @@
-"""Lists the hooks that guard connections, in tests and in servers."""
+"""Routes, passes or refuses each connection, in tests and in servers. With a rule for `api.stripe.com` under `outside`,
+a connection to that host goes to the run's gateway on loopback, and one to an unnamed host gets ECONNREFUSED.
+`connections` decides, and this module lists the hooks.
+"""
 
 from .. import hooks
 from ..tool import run

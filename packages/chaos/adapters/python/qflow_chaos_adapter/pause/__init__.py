@@ -1,4 +1,9 @@
-"""Offers each request of a test to the tool, and holds the test while the cases run."""
+"""Pauses a test before one of its requests, while the tool runs cases against the application.
+
+A test creates a card, and posts to `/spend`. The adapter announces that request. If the tool wants it, the adapter
+commits the test's transaction, forks a snapshot, and blocks in the message `pause`. The tool now sends `/spend` many
+times, in races and under faults. It then restores the stores and replies, and the test's own request goes on.
+"""
 
 import sys
 from binascii import b2a_base64

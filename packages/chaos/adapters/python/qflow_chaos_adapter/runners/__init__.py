@@ -1,4 +1,6 @@
-"""Tells the tool which test runs, and keeps the runners serial."""
+"""Tells the tool which test runs, skips the others, and keeps the runners serial. Under `pytest -n 4` one process runs
+the chosen tests, each between the messages `begin` and `end`.
+"""
 
 import json
 from collections.abc import Iterator

@@ -1,4 +1,6 @@
-"""Chooses the run's store for each connection, and remembers the connections that were led there."""
+"""Leads each connection of a driver to the run's own store. `psycopg.connect("host=db")` reaches the run's PostgreSQL
+on loopback, through its proxy in a case. If the run has no such store, it stops.
+"""
 
 from typing import Any
 from weakref import WeakKeyDictionary

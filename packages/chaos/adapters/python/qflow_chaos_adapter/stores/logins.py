@@ -26,7 +26,7 @@ def libpq(given: Options) -> tuple[Store, Options]:
     host = given.get("host") or given.get("hostaddr")
     store, user, database = postgres(host, given.get("port"), given.get("user"), given.get("dbname"))
     own = {key: value for key, value in given.items() if not key.startswith(_LIBPQ_DEMANDS)}
-    # Each is stated, since a variable or a service file would fill the gap.
+    # Each option is stated, since a variable or a service file would fill the gap.
     own.update(host=run.HOST, hostaddr=run.HOST, port=store.port, user=user, dbname=database)
     own.update(sslmode="disable", gssencmode="disable", channel_binding="disable", target_session_attrs="any")
     return store, own

@@ -1,4 +1,6 @@
-"""Sends the messages of the contract, on a bare socket, since tests mock everything above it."""
+"""Talks to the tool: `tell("begin", test=name, file=file)` posts that message of the contract, and returns the reply.
+It uses a bare socket, since tests mock everything above that. `run` has the settings.
+"""
 
 from _socket import socket
 from collections.abc import Callable

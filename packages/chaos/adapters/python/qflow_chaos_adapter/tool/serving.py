@@ -33,9 +33,9 @@ Sender = Callable[[Request], Response]
 class Served:
     def __init__(self) -> None:
         self.route: Route | None = None
-        # The place of its user among the others, where it is not to run as the one who has logged in.
+        # The request runs as this user, counted from the newest. None keeps the user who has logged in.
         self.other_user: int | None = None
-        # Of a task. Each delivery of its message has the same.
+        # The id of a task's message, which is the same in each delivery.
         self.message_id = ""
         # The job by which that task would put its work off.
         self.retry_job = ""

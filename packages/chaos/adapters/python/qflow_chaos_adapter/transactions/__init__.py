@@ -1,4 +1,7 @@
-"""Commits the transactions of a test underneath its ORM, so that forks see its rows. The tool does the rollback."""
+"""Commits the transactions of a test underneath its ORM, so that forks see its rows. Django's TestCase creates a card
+in a transaction that it never commits. Before a pause, the tool marks the stored rows and the adapter commits. When
+the test rolls back, the tool restores the mark.
+"""
 
 import sys
 from collections.abc import Callable
@@ -11,9 +14,9 @@ from .transaction import Transaction, commit
 T = TypeVar("T")
 
 _open: dict[int, Transaction] = {}
-# The tasks of asyncio that have begun them.
+# The task of asyncio that has begun each open transaction.
 _tasks: dict[int, Any] = {}
-# Those that the present task has begun, or the task that has created it.
+# The transactions that the present task has begun, or the task that has created it.
 _own: ContextVar[frozenset[Transaction]] = ContextVar("own_transactions", default=frozenset())
 
 
@@ -48,7 +51,7 @@ def commit_all() -> bool:
 
 
 async def in_greenlet(work: Callable[[], T]) -> T:
-    """There the async connections of SQLAlchemy take synchronous calls."""
+    """Runs the work in a greenlet, where the async connections of SQLAlchemy take synchronous calls."""
     if "sqlalchemy.ext.asyncio" not in sys.modules or "greenlet" not in sys.modules:
         return work()
     result: T = await sys.modules["sqlalchemy.util"].greenlet_spawn(work)

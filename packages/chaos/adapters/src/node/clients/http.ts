@@ -1,3 +1,5 @@
+// This folder sees each request of a test client. For `request(app).post('/pay')`, the hook on the server reads the body, and offers
+// the request to pause/gate.ts, with a function through which cases reach the same application.
 import http, { type IncomingMessage } from 'node:http';
 import https from 'node:https';
 import { expressRouteOf, watchExpressRoute } from '../frameworks/express.ts';

@@ -1,3 +1,5 @@
+// This folder tells which functions of the changed files run, for `--since`. If a commit changes `pay`, V8's counters show its call,
+// the adapter appends its file and line to a log, and the tool chooses the requests that have reached it.
 import processes from 'node:child_process';
 import { Session } from 'node:inspector';
 import { syncBuiltinESMExports } from 'node:module';

@@ -7,7 +7,7 @@ import type { Internal } from '../hooks/wrap.ts';
 const MOST_DEPTH = 5;
 const MOST_BYTES = 16 * 1024;
 
-/** Also of the realm in which Jest runs the tests. */
+/** True for an object literal, also in the realm in which Jest runs the tests. */
 function isPlain(value: unknown): value is Record<string, unknown> {
   if (typeof value !== 'object' || value === null || types.isProxy(value)) return false;
   const prototype = Object.getPrototypeOf(value);

@@ -40,14 +40,14 @@ export function callFunction(called: Called, { file, name: ownName }: Place): un
   return offer({ ...withoutResponse(call, shown), prepare, mayWait, proceed: () => callPlainly(called) });
 }
 
-/** For a task or a function. */
+/** Describes the call of a task or a function, which has no HTTP response. */
 export const withoutResponse = (call: Call, shown: unknown): Omit<Offer, 'proceed' | 'prepare'> => ({
   ...standingFor(call, jsonOf(shown)),
   outcomeOf: () => RETURNS,
   outcomeOfError,
 });
 
-/** For the call of a case. */
+/** Reports an error that the call of a case has thrown, and turns it into a response. */
 export const failureOf = (error: unknown): Outcome => reported(error, outcomeOfError(error));
 
 const outcomeOfError = (error: Internal): Outcome => ({

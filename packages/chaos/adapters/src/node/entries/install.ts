@@ -1,3 +1,5 @@
+// This folder offers the handlers, jobs and functions that a test calls without HTTP. rewrite.ts makes `await sendInvoice(7)` in a
+// test pass the adapter. That call travels as a POST with its arguments, and each case calls the function again.
 import { types } from 'node:util';
 import { withGlobal } from '../hooks/sources.ts';
 import type { Internal } from '../hooks/wrap.ts';

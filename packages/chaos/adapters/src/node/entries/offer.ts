@@ -18,7 +18,7 @@ export interface Outcome {
 export interface Offer extends Announcement {
   /** Makes the test's own call. */
   proceed(): unknown;
-  /** For that call's result. It must not use that up. */
+  /** Describes the result of the test's call, and leaves its body unread. */
   outcomeOf(result: Internal): Outcome | Promise<Outcome>;
   outcomeOfError(error: Internal): Outcome;
   /** Runs before the test's own call, and only if the test pauses. It gives the function that makes the call of a case. */

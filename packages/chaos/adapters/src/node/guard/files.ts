@@ -1,3 +1,6 @@
+// This folder keeps cases, which repeat a request many times, from changing the machine. Before a case stores `uploads/a.png`, the
+// journal notes that path, and the next reset removes the file. A change that cannot be undone, such as the start of a program, is
+// refused. network/ guards connections.
 import fs from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -16,7 +19,7 @@ interface Change {
   pathsOf(args: Internal[]): string[];
   /** Whether it may destroy what another worker has stored there. */
   replaces?(args: Internal[]): boolean;
-  /** Also outside of a pause. */
+  /** Runs after the change, also outside of a pause. */
   after?(result: Internal, args: Internal[]): void;
 }
 

@@ -1,3 +1,5 @@
+// This folder patches libraries. `onLoad` in commonjs.ts runs a hook when a file loads, and esm.ts does so for ES modules. The hook
+// then replaces methods: after `wrap(pool, 'query', (query, args) => query(...args))`, each query passes that function.
 // biome-ignore lint/suspicious/noExplicitAny: internals have no types, and differ between versions
 export type Internal = any;
 

@@ -1,3 +1,5 @@
+// Keeps the adapter in the scripts that npm, Yarn or turbo start. The script `NODE_OPTIONS=--no-warnings jest` would drop it, so PATH
+// leads to a stand-in for `node`, which puts it back.
 import { ChildProcess } from 'node:child_process';
 import type { Settings } from '../../contract.ts';
 import { pathWithStandIn } from '../../launch/stand-in.ts';

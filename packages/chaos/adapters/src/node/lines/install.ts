@@ -1,3 +1,5 @@
+// This folder finds the source line of a failed call. While the tool looks for one, each write to a socket keeps its stack. When the
+// store answers an UPDATE with an error, that stack goes to a file. So a finding names `cards.js:42`, even if the error is caught.
 import { Server, Socket } from 'node:net';
 import type { Settings } from '../../contract.ts';
 import { quietly } from '../../quietly.ts';

@@ -9,7 +9,7 @@ export interface Origin {
   /** V8 builds the sites at the first access, which most origins never get. */
   readonly trace: { readonly stack: readonly NodeJS.CallSite[] };
   readonly parent: Origin | undefined;
-  /** It has yielded the lazy query that this promise runs. */
+  /** The generator that has yielded the lazy query that this promise runs. */
   readonly generator?: Generator | undefined;
 }
 
@@ -17,7 +17,7 @@ export interface Origin {
 const MOST_ORIGINS = 200_000;
 const TRACER = 'Error.stackTraceLimit = 60; Error.prepareStackTrace = (_, sites) => sites; () => new Error()';
 
-/** It has a context of its own, so the application's `Error` stays as it is. */
+/** The tracer has a context of its own, so the application's `Error` stays as it is. */
 let trace: (() => Origin['trace']) | undefined;
 
 /** Remembers the stack that has made each asynchronous resource. That slows the process, so it lasts for one probe. */

@@ -8,7 +8,7 @@ interface QueuedMock {
   /** The lists of one-shot answers, in the order of their use. */
   queues(): unknown[][];
   name(): string | undefined;
-  /** It is a spy, apart from its one-shot answers. */
+  /** Whether the mock is a spy, apart from its one-shot answers. */
   callsOriginal(): boolean;
 }
 

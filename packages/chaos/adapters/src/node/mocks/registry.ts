@@ -1,3 +1,5 @@
+// This folder lets cases use the mocks of a test without using them up. After `charge.mockResolvedValueOnce(paid)`, each request of a
+// case gets `paid`, and so does the test's own. The tool hears the name of each mock, since cases do not test the real thing.
 import { callers, isOfProject } from '../hooks/callers.ts';
 import type { Internal } from '../hooks/wrap.ts';
 import { atReset, serving } from '../pause/state.ts';
@@ -19,7 +21,7 @@ export function holdMocks(): void {
   for (const hold of holders) hold();
 }
 
-/** By the present request. */
+/** The number of times that the present request has used this mock. */
 export const usesOf = (mock: object): number => uses.get(serving.getStore())?.get(mock) ?? 0;
 
 /** Returns the number of earlier uses by the present request. */

@@ -1,3 +1,5 @@
+// This folder routes, passes or refuses each connection, in tests and in servers. With a rule for `api.stripe.com` under `outside`, a
+// connection to that host goes to the run's gateway on loopback, and one to an unnamed host gets ECONNREFUSED.
 import { syncBuiltinESMExports } from 'node:module';
 import { isMainThread } from 'node:worker_threads';
 import { followChildren, followThreads } from '../guard/children.ts';

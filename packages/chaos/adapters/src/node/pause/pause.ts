@@ -1,3 +1,6 @@
+// Pauses a test before one of its requests, while the tool runs cases against the application. A test creates a card, and posts to
+// `/spend`. gate.ts holds that request back, and a server opens for the tool, which sends `/spend` many times, in races and under
+// faults. Node.js cannot fork, so each reset puts files and mocks back in this process. Then the test's own request goes on.
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { putFilesBack } from '../guard/journal.ts';

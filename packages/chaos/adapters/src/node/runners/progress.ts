@@ -1,3 +1,5 @@
+// This folder tells the tool which test runs, skips the others, and keeps the runners serial. Under `jest --maxWorkers=4` one process
+// runs the chosen tests, each between the messages `begin` and `end`. No pause counts against a timeout.
 import { join, normalize } from 'node:path';
 import type { Chosen } from '../../contract.ts';
 import { files } from '../hooks/originals.ts';

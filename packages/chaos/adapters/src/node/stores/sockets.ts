@@ -1,4 +1,5 @@
-// Leads the connections of drivers to the run's stores.
+// This folder leads each connection of a driver to the run's own store. `new Pool({ host: 'db' })` reaches the proxy of the run's
+// PostgreSQL on loopback, and the adapter fits the login to that server. If the run has no such store, it stops.
 import net, { type Socket } from 'node:net';
 import tls from 'node:tls';
 import type { OwnStore } from '../../contract.ts';

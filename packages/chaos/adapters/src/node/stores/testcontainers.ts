@@ -23,7 +23,7 @@ export PGPASSWORD="$POSTGRES_PASSWORD"
 pg_dumpall -h 127.0.0.1 -U "$0" -l "$1" --roles-only --no-role-passwords 2>/dev/null &&
   pg_dump -h 127.0.0.1 -U "$0" -d "$1" --inserts 2>/dev/null`;
 
-/** Its calls to the engine, to Ryuk and to its ports are no outside calls of the tests. */
+/** The calls of Testcontainers to the engine, to Ryuk and to its ports are no outside calls of the tests. */
 const managing: Around = (call, args) => (mayBeOfCase() ? call(...args) : managingContainers.run(true, call, ...args));
 
 async function contentOf(started: Internal, { protocol }: OwnStore, variables: Readonly<Record<string, string>>) {

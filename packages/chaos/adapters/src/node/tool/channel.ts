@@ -1,3 +1,5 @@
+// Talks to the tool: `tell('begin', { test, file })` sends that message of the contract, and blocks until the reply. A thread of its
+// own makes the HTTP call, since tests mock timers and sockets.
 import { isMainThread, MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import type { Messages } from '../../contract.ts';
 import { putFilesBack } from '../guard/journal.ts';

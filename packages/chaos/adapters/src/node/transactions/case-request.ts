@@ -59,7 +59,7 @@ export class CaseRequest {
     return loan.client;
   }
 
-  /** False: it has not borrowed this client. */
+  /** Returns false if the request has not borrowed this client. */
   giveBack(client: Internal): boolean {
     const loan = this.#loans.find((one) => one.client === client);
     if (loan !== undefined) loan.users -= 1;

@@ -1,3 +1,5 @@
+// This folder serves tests that run inside a transaction, and roll it back. Such a test inserts a card after BEGIN, where no other
+// connection sees it. So a pause commits that transaction, and gives each request its own connection. sharing.ts has the mechanism.
 import { hookJoining } from './joining.ts';
 import { hookKnex } from './knex.ts';
 import { hookPg } from './pg.ts';
@@ -6,7 +8,6 @@ import { hookSequelize } from './sequelize.ts';
 import { hookSlonik } from './slonik.ts';
 import { hookTypeorm } from './typeorm.ts';
 
-/** For tests that run inside a transaction, and roll it back. `sharing.ts` has the idea. */
 export function hookTransactions(): void {
   hookPg();
   hookPoolOfTest();

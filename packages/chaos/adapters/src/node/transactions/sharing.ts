@@ -20,7 +20,7 @@ const preparations: ((transaction: TestTransaction) => void)[] = [];
 const undos: (() => void)[] = [];
 const lenders = new Map<object, TestTransaction>();
 
-/** Those of the present pause. */
+/** The transactions that the present pause shares. */
 export const sharedTransactions = (): readonly TestTransaction[] => shared;
 
 /** Whether the present code serves a case whose test has an open transaction. */
