@@ -7,7 +7,7 @@ from .. import hooks
 from ..tool import run
 from . import connections, egress_log
 
-_MAY_REFUSE = run.settings or run.refuses or run.pass_file
+_MAY_REFUSE = bool(run.settings or run.refuses or run.pass_file)
 _ALWAYS = {
     "socket": "network.sockets:install",
     "gevent.socket": "network.sockets:install_in_gevent",
