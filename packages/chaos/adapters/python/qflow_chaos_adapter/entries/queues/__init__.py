@@ -50,8 +50,11 @@ def function_of(value: Any) -> Any:
 
 def entry_of_task(task: Any) -> Entry | None:
     """None for any other value, and for the task of a library."""
+    # This look comes first: it makes a lazy task of Celery load the module whose hook registers that queue.
+    if function_of(task) is None:
+        return None
     make_entry = entry_makers.get(queue_of(task))
-    return make_entry(task) if make_entry and function_of(task) is not None else None
+    return make_entry(task) if make_entry else None
 
 
 def task_run_by(callee: Any, definition: FunctionType) -> Entry | None:
