@@ -1,29 +1,32 @@
-"""The adapter of Qflow Chaos for Python. `contract.ts` has its contract."""
+"""The adapter of Qflow Chaos for Python. It runs inside the user's process, and uses only the standard library.
 
-import json
-import os
+Under `qflow-chaos test -- pytest`, sitecustomize.py calls `install`. The adapter then tells the tool of each request
+of a test, and pauses the test while the tool repeats that request under faults. Start reading at `pause`.
+`contract.ts` has the messages, `libraries.py` the hooks, and `.importlinter` the layers.
+"""
 
-from . import launchers, lines
+from . import launchers
+from .lines import drivers
+from .tool import run
 
 
 def install() -> None:
-    settings = json.loads(os.environ["QFLOW_CHAOS_ADAPTER"])
     launchers.install()
-    lines.install(settings)
-    if "tests" in settings or "egress" in settings:
-        from .guard import network
+    drivers.install()
+    if run.settings or run.egress:
+        from . import network
 
         network.install()
-    if "tests" in settings:
+    if run.settings:
         from . import libraries
 
         libraries.install()
-    if "coverage" in settings:
+    if run.coverage:
         from . import coverage
 
-        coverage.install(settings["coverage"])
+        coverage.install(run.coverage)
     # The probes of coverage would compile a changed test anew, without this hook.
-    if "tests" in settings:
-        from .entries import call_sites
+    if run.settings:
+        from . import entries
 
-        call_sites.install()
+        entries.install()

@@ -1,4 +1,8 @@
-"""The first fork of a pause. It serves no request, so each of its own forks starts with the memory of the test."""
+"""The first fork of a pause. It serves no request, so each of its own forks starts with the memory of the test.
+
+The test forks the snapshot, and the snapshot forks a worker, which serves the two purchases of a race. At the reset,
+the snapshot kills that worker, puts its files back, and forks a new one for the next case.
+"""
 
 import gc
 import signal
@@ -9,10 +13,12 @@ from collections.abc import Callable
 from contextlib import suppress
 from os import _exit, close, fork, getpid, kill, killpg, pipe, read, setpgid, waitpid, write
 
-from .. import hooks, run, serving, timeouts
-from ..guard import connections, files, processes
+from .. import hooks
+from ..guard import files, processes
 from ..guard.journal import Journal
-from ..serving import Response
+from ..network import connections
+from ..tool import run, serving, timeouts
+from ..tool.serving import Response
 from . import descriptors, http, server
 
 

@@ -1,10 +1,3 @@
-"""Writes down the stack of each call that a store answers with an error."""
-
-from typing import Any
-
-from . import drivers
-from .stacks_file import StacksFile
-
-
-def install(settings: dict[str, Any]) -> None:
-    drivers.install(StacksFile(settings["stacksFile"], is_in_tests="tests" in settings))
+"""Finds the source line of a failed call. When the tool fails an UPDATE, the driver constructs an error, and a hook
+there appends the stack to a file. So a finding names `cards.py:42`, even if the application catches the error.
+"""

@@ -1,4 +1,6 @@
-"""Tells the tool which test runs, and keeps the runners serial."""
+"""Tells the tool which test runs, skips the others, and keeps the runners serial. Under `pytest -n 4` one process runs
+the chosen tests, each between the messages `begin` and `end`.
+"""
 
 import json
 from collections.abc import Iterator
@@ -6,7 +8,8 @@ from contextlib import contextmanager
 from functools import cache
 from os import getpid
 
-from .. import hooks, run, tool
+from .. import hooks, tool
+from ..tool import run
 
 
 def _read_chosen() -> dict[str, set[str]] | None:

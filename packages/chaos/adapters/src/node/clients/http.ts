@@ -1,5 +1,8 @@
+// This folder sees each request of a test client. For `request(app).post('/pay')`, the hook on the server reads the body, and offers
+// the request to pause/gate.ts, with a function through which cases reach the same application.
 import http, { type IncomingMessage } from 'node:http';
 import https from 'node:https';
+import { expressRouteOf, watchExpressRoute } from '../frameworks/express.ts';
 import { clearTimeout, nextTick, setTimeout } from '../hooks/originals.ts';
 import { type Around, wrap } from '../hooks/wrap.ts';
 import { isFromApplication } from '../network/own-ports.ts';
@@ -7,7 +10,6 @@ import type { Application } from '../pause/applications.ts';
 import { CaseServer } from '../pause/case-server.ts';
 import { admit, MOST_BODY_BYTES } from '../pause/gate.ts';
 import { isInApplication, serving } from '../pause/state.ts';
-import { expressRouteOf, watchExpressRoute } from './express.ts';
 
 /** A body that stalls for this long may be waiting for the response. */
 const STREAM_MS = 1000;

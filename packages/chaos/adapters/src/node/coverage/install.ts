@@ -1,3 +1,5 @@
+// This folder tells which functions of the changed files run, for `--since`. If a commit changes `pay`, V8's counters show its call,
+// the adapter appends its file and line to a log, and the tool chooses the requests that have reached it.
 import processes from 'node:child_process';
 import { Session } from 'node:inspector';
 import { syncBuiltinESMExports } from 'node:module';
@@ -5,8 +7,7 @@ import { Server } from 'node:net';
 import v8 from 'node:v8';
 import vm from 'node:vm';
 import { isMainThread, MessagePort } from 'node:worker_threads';
-import { type Around, wrap } from '../hooks/wrap.ts';
-import { around } from '../lines/hooks.ts';
+import { type Around, around, wrap } from '../hooks/wrap.ts';
 import { blocking } from '../tool/blocking.ts';
 import { isUnderTests } from '../tool/settings.ts';
 import { removeAnswer } from './log.ts';

@@ -1,11 +1,13 @@
 // The arguments of a call: as the tool shows them, and as each case gets them.
+
 import { types } from 'node:util';
+import { quietly } from '../../quietly.ts';
 import type { Internal } from '../hooks/wrap.ts';
 
 const MOST_DEPTH = 5;
 const MOST_BYTES = 16 * 1024;
 
-/** Also of the realm in which Jest runs the tests. */
+/** True for an object literal, also in the realm in which Jest runs the tests. */
 function isPlain(value: unknown): value is Record<string, unknown> {
   if (typeof value !== 'object' || value === null || types.isProxy(value)) return false;
   const prototype = Object.getPrototypeOf(value);
@@ -56,12 +58,8 @@ export function jsonOf(value: unknown): string {
     if (typeof one !== 'function' && (typeof one !== 'object' || one === null)) return one;
     return `<${(!types.isProxy(one) && one.constructor?.name) || 'object'}>`;
   };
-  try {
-    const text = JSON.stringify(mapped(value, shown)) ?? '{}';
-    return text.length > MOST_BYTES ? '{}' : text;
-  } catch {
-    return '{}';
-  }
+  const text = quietly(() => JSON.stringify(mapped(value, shown))) ?? '{}';
+  return text.length > MOST_BYTES ? '{}' : text;
 }
 
 /** The arguments by the names of their parameters, by which the tool masks a password. A text without a name stays hidden. */

@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { types } from 'node:util';
 import { type Call, MOST_RESPONSE_BYTES, type Route } from '../../contract.ts';
-import { matchedRoutes } from '../clients/routes.ts';
+import { matchedRoutes } from '../frameworks/routes.ts';
 import type { Internal } from '../hooks/wrap.ts';
 import { type Announcement, admitCall } from '../pause/gate.ts';
 import { tell } from '../tool/channel.ts';
@@ -18,7 +18,7 @@ export interface Outcome {
 export interface Offer extends Announcement {
   /** Makes the test's own call. */
   proceed(): unknown;
-  /** For that call's result. It must not use that up. */
+  /** Describes the result of the test's call, and leaves its body unread. */
   outcomeOf(result: Internal): Outcome | Promise<Outcome>;
   outcomeOfError(error: Internal): Outcome;
   /** Runs before the test's own call, and only if the test pauses. It gives the function that makes the call of a case. */

@@ -1,6 +1,10 @@
+// This folder keeps cases, which repeat a request many times, from changing the machine. Before a case stores `uploads/a.png`, the
+// journal notes that path, and the next reset removes the file. A change that cannot be undone, such as the start of a program, is
+// refused. network/ guards connections.
 import fs from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { quietly } from '../../quietly.ts';
 import { files, nextTick } from '../hooks/originals.ts';
 import { type Internal, wrap } from '../hooks/wrap.ts';
 import { isGuarding } from '../pause/memory.ts';
@@ -15,7 +19,7 @@ interface Change {
   pathsOf(args: Internal[]): string[];
   /** Whether it may destroy what another worker has stored there. */
   replaces?(args: Internal[]): boolean;
-  /** Also outside of a pause. */
+  /** Runs after the change, also outside of a pause. */
   after?(result: Internal, args: Internal[]): void;
 }
 
@@ -32,13 +36,7 @@ const writes = (flags: unknown) =>
     ? (flags & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)) !== 0
     : typeof flags === 'string' && /[wa+]/.test(flags);
 
-function real(path: string): string {
-  try {
-    return files.realpathSync.native(path);
-  } catch {
-    return entry(path);
-  }
-}
+const real = (path: string): string => quietly(() => files.realpathSync.native(path)) ?? entry(path);
 
 /** The name in its folder, which may be a link. */
 const entry = (path: unknown): string => join(real(dirname(absolute(path))), basename(absolute(path)));

@@ -1,15 +1,15 @@
 import { createHook, executionAsyncResource } from 'node:async_hooks';
 import { inspect } from 'node:util';
 import { runInNewContext } from 'node:vm';
+import { quietly } from '../../quietly.ts';
 import { Generators, siteOfYield, withoutHelpers } from './generators.ts';
-import { quietly } from './hooks.ts';
 
 /** A stack, and the origin of the promise, timer or socket whose callback has begun it. */
 export interface Origin {
   /** V8 builds the sites at the first access, which most origins never get. */
   readonly trace: { readonly stack: readonly NodeJS.CallSite[] };
   readonly parent: Origin | undefined;
-  /** It has yielded the lazy query that this promise runs. */
+  /** The generator that has yielded the lazy query that this promise runs. */
   readonly generator?: Generator | undefined;
 }
 
@@ -17,7 +17,7 @@ export interface Origin {
 const MOST_ORIGINS = 200_000;
 const TRACER = 'Error.stackTraceLimit = 60; Error.prepareStackTrace = (_, sites) => sites; () => new Error()';
 
-/** It has a context of its own, so the application's `Error` stays as it is. */
+/** The tracer has a context of its own, so the application's `Error` stays as it is. */
 let trace: (() => Origin['trace']) | undefined;
 
 /** Remembers the stack that has made each asynchronous resource. That slows the process, so it lasts for one probe. */

@@ -1,11 +1,13 @@
+// Talks to the tool: `tell('begin', { test, file })` sends that message of the contract, and blocks until the reply. A thread of its
+// own makes the HTTP call, since tests mock timers and sockets.
 import { isMainThread, MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import type { Messages } from '../../contract.ts';
 import { putFilesBack } from '../guard/journal.ts';
 import { exit, kill, monotonicMs } from '../hooks/originals.ts';
-import { RELAY_VARIABLE } from '../variables.ts';
 import { blocking } from './blocking.ts';
 import type { RelayData } from './relay.ts';
 import { settings } from './settings.ts';
+import { RELAY_VARIABLE } from './variables.ts';
 
 type Message<Name extends keyof Messages> = Parameters<Messages[Name]>[0];
 

@@ -2,13 +2,13 @@
 
 import sys
 from collections.abc import Callable
-from importlib import import_module
 from types import FunctionType, MethodType
 from typing import Any
 
+from ...hooks import is_instance
+from ...tool.project_files import file_of, is_library
 from .. import deliveries
 from ..definitions import definition_of
-from ..files import file_of, is_library
 from ..offer import Entry, offered
 
 # For each class of a task: its module, its name, its queue, and the attribute that holds its function.
@@ -21,11 +21,14 @@ _TASKS = (
     ("django_tasks.base", "Task", "django", "func"),
 )
 
+# The hook of each queue registers its `entry_of` here.
+entry_makers: dict[str | None, Callable[[Any], Entry | None]] = {}
+
 
 def _kind_of(value: Any) -> tuple[str, str] | None:
     """Returns the queue of a task, and the attribute that holds its function."""
     for module, name, queue, attribute in _TASKS:
-        if module in sys.modules and issubclass(type(value), getattr(sys.modules[module], name, ())):
+        if is_instance(value, module, name):
             return queue, attribute
     return None
 
@@ -47,10 +50,11 @@ def function_of(value: Any) -> Any:
 
 def entry_of_task(task: Any) -> Entry | None:
     """None for any other value, and for the task of a library."""
+    # This look comes first: it makes a lazy task of Celery load the module whose hook registers that queue.
     if function_of(task) is None:
         return None
-    entry: Entry | None = import_module(f"{__name__}.{queue_of(task)}").entry_of(task)
-    return entry
+    make_entry = entry_makers.get(queue_of(task))
+    return make_entry(task) if make_entry else None
 
 
 def task_run_by(callee: Any, definition: FunctionType) -> Entry | None:
