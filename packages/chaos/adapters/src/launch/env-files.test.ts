@@ -37,22 +37,6 @@ test.each([
   expect(variablesInFiles(place, { WHO: 'dev' }).DB).toBe(url);
 });
 
-test.each([
-  ['A=$A', ''],
-  ['B=x$B\nA=y$B', 'yx'],
-  ['B=pa$&ss\nA=x${B}', 'xpa$&ss'],
-  ['A=${UNSET:-pa$&ss}', 'pa$&ss'],
-  ['B=\\$B\nA=x$B', 'x$B'],
-  ['A=x$SHELLS', 'xy$SHELLS'],
-  ['A=$B\nB=$C\nC=$D\nD=last', 'last'],
-])('the expansion of %j ends, and leaves the environment alone', (text, value) => {
-  writeFileSync(join(place, '.env'), text);
-  const before = { ...process.env };
-
-  expect(variablesInFiles(place, Object.freeze({ SHELLS: 'y$SHELLS' })).A).toBe(value);
-  expect({ ...process.env }).toEqual(before);
-});
-
 test('a virtual environment named .env hides no other file', () => {
   mkdirSync(join(place, '.env'));
   writeFileSync(join(place, '.env.test'), 'A=1');

@@ -1,8 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parse } from 'dotenv';
-import { expand } from 'dotenv-expand';
-import { quietly } from '../quietly.ts';
 
 type Variables = Readonly<Record<string, string>>;
 type Shell = Readonly<Record<string, string | undefined>>;
@@ -13,12 +11,8 @@ const ENV_FILES = ['.env', '.env.local', '.env.test', '.env.test.local'];
 const FOLDERS_DOWN = 2;
 const NOT_OF_PROJECT = /^(\.|node_modules$|venv$)/;
 
-/** An escaped `$`, or one that begins no reference. */
-const PLAIN_DOLLAR = /\\\$|\$(?![A-Za-z_{])/g;
-/** dotenv-expand would take `$constructor` from the prototype, and then never end. */
-const INHERITED = Object.fromEntries(Object.getOwnPropertyNames(Object.prototype).map((name) => [name, '']));
-/** Each round after the first follows one more reference to a later line. */
-const ROUNDS = 4;
+/** `$NAME`, `${NAME}`, `${NAME:-default}` or `${NAME-default}`. A default may hold references of its own. */
+const reference = /(?<!\\)\$(?:([A-Za-z_]\w*)|\{([\w.]+)(?::?-((?:[^{}]|\{[^{}]*\})*))?\})/g;
 
 /** The variables that the project's own loader would add. */
 export function variablesInFiles(directory: string, shell: Shell = process.env): Variables {
@@ -44,40 +38,50 @@ const foldersDownTo = (folder: string): readonly string[] =>
   dirname(folder) === folder ? [folder] : [...foldersDownTo(dirname(folder)), folder];
 
 function foldersBelow(folder: string, depth: number): readonly string[] {
-  const entries = depth === 0 ? [] : (quietly(() => readdirSync(folder, { withFileTypes: true })) ?? []);
-  const own = entries.filter((entry) => entry.isDirectory() && !NOT_OF_PROJECT.test(entry.name));
-  return own.map(({ name }) => join(folder, name)).flatMap((one) => [...foldersBelow(one, depth - 1), one]);
+  try {
+    const entries = depth === 0 ? [] : readdirSync(folder, { withFileTypes: true });
+    const own = entries.filter((entry) => entry.isDirectory() && !NOT_OF_PROJECT.test(entry.name));
+    return own.map(({ name }) => join(folder, name)).flatMap((one) => [...foldersBelow(one, depth - 1), one]);
+  } catch {
+    return [];
+  }
 }
 
-/** The project's loader skips an unreadable file too. A folder named `.env` is a virtual environment of Python. */
 function textsIn(directory: string): readonly string[] {
   const paths = foldersAround(directory).flatMap((folder) => ENV_FILES.map((file) => join(folder, file)));
-  return paths.filter(existsSync).flatMap((path) => quietly(() => readFileSync(path, 'utf8')) ?? []);
+  return paths.filter(existsSync).flatMap((path) => {
+    try {
+      return readFileSync(path, 'utf8');
+    } catch {
+      // The project's loader cannot read it either. A folder named `.env` is a virtual environment of Python.
+      return [];
+    }
+  });
 }
 
 /** For python-dotenv, a `#` begins a comment only after a space. No variable can hold NUL, so it stands in for the others. */
 function parseKeepingHashes(text: string): Variables {
-  return mapValues(parse(text.replace(/(?<=\S)#/g, '\0')), (value) => value.replaceAll('\0', '#'));
+  const entries = Object.entries(parse(text.replace(/(?<=\S)#/g, '\0')));
+  return Object.fromEntries(entries.map(([name, value]) => [name, value.replaceAll('\0', '#')]));
 }
 
-/**
- * Fills in references, where the shell wins. dotenv-expand also expands the values that it has filled in, and never ends for
- * `A=x$A` or a password with `$&`. So it gets one value at a time, and NUL stands in for each `$` that is only text.
- */
+/** Fills in references, as python-dotenv and dotenv-expand do. The shell wins, and a reference in a circle counts as unset. */
 function expanded(written: Variables, shell: Shell): Variables {
-  const ofShell = mapValues(shell, (value) => value.replaceAll('$', '\0'));
-  const values: Record<string, string> = {};
-  for (let round = 0; round < ROUNDS; round++) {
-    for (const [name, text] of Object.entries(written)) {
-      const processEnv = { ...INHERITED, ...values, [name]: '', ...ofShell };
-      const { parsed } = expand({ parsed: { '=': text.replace(PLAIN_DOLLAR, '\0') }, processEnv });
-      values[name] = parsed!['=']!.replaceAll('$', '\0');
-    }
-  }
-  return mapValues(values, (value) => value.replaceAll('\0', '$'));
-}
+  const ofShell = new Map(Object.entries(shell));
+  const ofFiles = new Map(Object.entries(written));
+  const values = new Map<string, string>();
+  const fill = (text: string): string =>
+    text.replace(reference, (_whole, bare?: string, braced?: string, fallback = '') => {
+      const name = (bare ?? braced)!;
+      return (ofShell.get(name) ?? resolve(name)) || fill(fallback);
+    });
 
-const mapValues = (variables: Shell, change: (value: string) => string): Variables =>
-  Object.fromEntries(
-    Object.entries(variables).flatMap(([name, value]) => (value === undefined ? [] : [[name, change(value)]])),
-  );
+  function resolve(name: string): string {
+    if (!values.has(name)) {
+      values.set(name, '');
+      values.set(name, fill(ofFiles.get(name) ?? ''));
+    }
+    return values.get(name)!;
+  }
+  return Object.fromEntries(Object.keys(written).map((name) => [name, resolve(name)]));
+}
