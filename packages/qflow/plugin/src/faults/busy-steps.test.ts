@@ -20,15 +20,17 @@ async function proved(perLookMs: number) {
         return { servingMs: 100, steppedBackMs };
       },
     },
-    steps: {
-      newOwner: () => 'stranger',
-      runAway: async () => undefined,
-      abort: async () => undefined,
-      seen: () => ({
-        begun: new Set(['stranger-loops', 'stranger-module-loops']),
-        underWay: 0,
-        mostAtOnce: new Map(),
-      }),
+    controls: {
+      steps: {
+        newOwner: () => 'stranger',
+        runAway: async () => undefined,
+        abort: async () => undefined,
+        seen: () => ({
+          begun: new Set(['stranger-loops', 'stranger-module-loops']),
+          underWay: 0,
+          mostAtOnce: new Map(),
+        }),
+      },
     },
   };
   const healing = { register: async () => undefined, now: async () => undefined, scope: () => healing };

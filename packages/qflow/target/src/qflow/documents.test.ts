@@ -26,7 +26,7 @@ test('what is added at one node is read there at once, and on every node soon', 
     expect(await apply(node, 'entries')).toMatchObject({ type: 'ok', value: ['a', 'b'] });
   }
   const seen = await cluster.observe(1_000);
-  expect(new Set(seen.map(({ documents }) => documents)).size).toBe(1);
+  expect(new Set(seen.map(({ digests }) => digests?.documents)).size).toBe(1);
 });
 
 test('a title is replaced, and is none of the entries', async () => {
@@ -41,7 +41,7 @@ test('a title is replaced, and is none of the entries', async () => {
 test('nodes that do not know of each other yet whether they have the same are told apart', async () => {
   await apply(0, 'add', 'a');
   const seen = await cluster.observe(1_000);
-  expect(new Set(seen.map(({ documents }) => documents)).size).toBeGreaterThan(1);
+  expect(new Set(seen.map(({ digests }) => digests?.documents)).size).toBeGreaterThan(1);
 });
 
 test('a node is asked alone: while it is down, nothing happens anywhere', async () => {
