@@ -315,7 +315,9 @@ describe('a node that', () => {
   });
 
   test('may have done what it was asked is told from one that surely did not', async () => {
-    using other = await standIn((path, response) => (path.endsWith('/health') ? { view: 1 } : response.destroy()));
+    using other = await standIn((path, response) =>
+      path.endsWith('/health') ? { expiresAfterView: 1_001 } : response.destroy(),
+    );
     for (const args of [
       ['start', 'order'],
       ['documents', 'notes', 'title', 'x'],
