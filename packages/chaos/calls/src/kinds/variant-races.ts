@@ -12,7 +12,7 @@ import type { Kind } from './kind.ts';
 import { learnPairs, type RaceSpec, specsOfPairs } from './pair-races.ts';
 import type { Orders } from './races/orders.ts';
 import { raceOf } from './races/race.ts';
-import { withNeighbours, withReversedLists, withSwapped } from './races/varied-text.ts';
+import { withNeighbours, withReversedLists, withSwappedRows } from './races/varied-text.ts';
 
 /** So many numbers of a request are tried as its index. */
 const MOST_NUMBERS = 3;
@@ -62,7 +62,7 @@ async function variedPairs(context: Context): Promise<readonly Pair[]> {
   const reordered = [...swapped, ...(hasSeveralRows ? [withReversedLists(text)] : [])].filter((one) => one !== text);
   const changed = stored.filter(({ kind }) => kind === 'changed');
   if (reordered.length === 0 && groupsOf(changed, nameOfFact).some(({ length }) => length > 1))
-    reordered.push(...swappedCells(text, await changesOf(context)));
+    reordered.push(...withSwappedRows(text, await changesOf(context)));
   await tryEach(reordered, 'the same ids in another order', () => true);
 
   const isUnread = stored.length === 0;
@@ -103,15 +103,3 @@ async function changesOf({ sampler, plain, stores }: Context): Promise<readonly 
   await (await sampler.begin(plain.scenario)).complete();
   return stores.changes();
 }
-
-/** Two words are ids if they stand in one column of two rows that the request changes. */
-const swappedCells = (text: string, changes: readonly Change[]): readonly string[] =>
-  groupsOf(
-    changes.filter(({ before }) => before?.startsWith('{')),
-    ({ table }) => table,
-  ).flatMap((rows) => {
-    const [one, other] = [rows[0], rows.at(-1)!].map(({ before }) => JSON.parse(before!));
-    return Object.keys(one)
-      .flatMap((column) => withSwapped(text, String(one[column]), String(other[column])) ?? [])
-      .slice(0, 1);
-  });

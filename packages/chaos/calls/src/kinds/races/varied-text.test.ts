@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { withNeighbours, withReversedLists, withSwapped } from './varied-text.ts';
+import { rowOf } from '../../testing/exchanges.ts';
+import { withNeighbours, withReversedLists, withSwapped, withSwappedRows } from './varied-text.ts';
 
 test('the neighbours of the last number in the path come first, and a version is no number', () => {
   expect(withNeighbours('/v1/2.0/a/7/b/0\n{"at": 3, "price": 1.5, "id": 1234}').map(([next]) => next)).toEqual([
@@ -23,4 +24,10 @@ test('a list is reversed whatever its elements hold', () => {
   });
   fc.assert(reverses, { seed: 1 });
   expect(withReversedLists('{"ids": [{a.id},{b.id}]}')).toBe('{"ids": [{b.id},{a.id}]}');
+});
+
+test.each(['a b disk', 'disk a b', 'b disk a'])('every two rows change places where a store lists %s', (order) => {
+  const changes = order.split(' ').map((name) => rowOf('hosts', { name, used: 0 }, { name, used: 1 }, name));
+
+  expect(withSwappedRows('/use a disk b', changes)).toEqual(['/use disk a b', '/use b disk a', '/use a b disk']);
 });

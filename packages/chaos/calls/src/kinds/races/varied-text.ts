@@ -1,3 +1,6 @@
+import { groupsOf } from '@qflow/core';
+import type { Change } from '../../instruments/state/stores.ts';
+
 // A request is varied as text: its path, a line break, and its body. So placeholders and recorded bytes stay as they are.
 
 const smallNumber = /(?<=[/=]|":\s*"?|\w:\s)\d{1,2}(?=["/?&,})\s]|$)/g;
@@ -23,6 +26,35 @@ export function withSwapped(text: string, one: string, other: string): string | 
   if (one === other || [one, other].some((word) => parts.filter((part) => part === word).length !== 1))
     return undefined;
   return parts.map((part) => (part === one ? other : part === other ? one : part)).join('');
+}
+
+/** So many changed rows of a table are put in pairs, and so many of their swaps are given. Each swap costs a request. */
+const MOST = { rows: 20, swaps: 6 };
+
+/**
+ * The texts in which two changed rows of one table have changed places. Two words are ids if they stand in one column of both.
+ * A store lists its rows in any order, and the application may refuse a swap, as of a host with a disk. So each pair gives one, the farthest first.
+ */
+export function withSwappedRows(text: string, changes: readonly Change[]): readonly string[] {
+  const changed = changes.flatMap(({ table, key, before }) => (before?.startsWith('{') ? { table, key, before } : []));
+  return groupsOf(changed, ({ table }) => table).flatMap((ofTable) => {
+    const rows = ofTable
+      .toSorted((one, other) => one.key.localeCompare(other.key, 'en', { numeric: true }))
+      .slice(0, MOST.rows)
+      .map(({ before }) => JSON.parse(before));
+    const pairs = rows.flatMap((one, at) =>
+      rows
+        .slice(at + 1)
+        .reverse()
+        .map((other) => [one, other]),
+    );
+    const swaps = pairs.flatMap(([one, other]) =>
+      Object.keys(one)
+        .flatMap((column) => withSwapped(text, String(one[column]), String(other[column])) ?? [])
+        .slice(0, 1),
+    );
+    return swaps.slice(0, MOST.swaps);
+  });
 }
 
 /** Reverses each outermost list. */
