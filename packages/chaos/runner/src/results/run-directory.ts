@@ -1,4 +1,4 @@
-import { accessSync, constants, readdirSync, rmSync, statSync } from 'node:fs';
+import { accessSync, constants, lstatSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { Misuse } from '@qflow/core';
 import type { ReportFile } from '@qflow/report';
@@ -100,6 +100,8 @@ export function fileWriter(path: string): Pick<RunDirectory, 'path' | 'write'> {
       const file = join(path, name);
       try {
         makeDirectory(dirname(file));
+        // `replaceFile` would follow a link, and overwrite a file that the run has not made.
+        if (lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink()) rmSync(file);
         replaceFile(file, content);
       } catch (thrown) {
         throw new Unwritten(file, thrown);
