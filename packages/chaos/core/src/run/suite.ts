@@ -43,7 +43,7 @@ export interface SuiteOptions extends Omit<RunnerOptions, 'onProgress'> {
   /** The words of the flags beside seed, environment and settings without which the replay command would run something else. */
   readonly replayFlags?: readonly string[];
   /** The words after `--` of `qflow-chaos test`. Empty: its file has the command. */
-  readonly testCommand?: readonly string[] | undefined;
+  readonly testCommandWords?: readonly string[] | undefined;
   /** The file or name that describes the target, for the result. */
   readonly source?: string | undefined;
   /** How many experiments run at once, each on a deployment of its own. Default: one. */
@@ -199,10 +199,10 @@ export class ChaosTestSuite {
 
   /** The command that runs this experiment again with the same seed and settings. */
   #replay({ id, verdict, checks, reuse }: ExperimentOutcome['detail']): Pick<ExperimentResult, 'replay' | 'rerun'> {
-    const { environment, seed, settings, replayFlags = [], testCommand } = this.#options;
+    const { environment, seed, settings, replayFlags = [], testCommandWords } = this.#options;
     const needsEarlierOnes = verdict === 'fail' && reuse !== undefined && reuse.fresh?.verdict !== 'fail';
     const finding = needsEarlierOnes ? undefined : checks.flatMap(findingsOf)[0];
-    const ofTests = needsEarlierOnes ? undefined : testCommand;
+    const ofTests = needsEarlierOnes ? undefined : testCommandWords;
     const rerun: Rerun = {
       isOfTests: ofTests !== undefined,
       experiments: needsEarlierOnes ? [...reuse.after, id] : [...namesBehind(id)],

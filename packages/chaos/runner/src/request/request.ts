@@ -90,7 +90,7 @@ export interface RunRequest extends Exploration {
   /** About the configuration file. */
   readonly warnings: readonly string[];
   readonly seed: number;
-  readonly testCommand?: readonly string[] | undefined;
+  readonly testCommandWords?: readonly string[] | undefined;
   /** The part of all this to run here. Absent: the whole. */
   readonly shard?: Shard | undefined;
   /** Those of `--since`. */
@@ -277,7 +277,7 @@ export async function resolveRequest(
     mask,
     warnings,
     seed,
-    testCommand: flags.ownTests?.command,
+    testCommandWords: flags.ownTests?.command,
     replayFlags: [
       ...inFiles.keys(),
       ...chosenOne.replayFlags,
