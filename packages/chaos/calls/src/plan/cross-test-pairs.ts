@@ -1,4 +1,4 @@
-import { type Access, accessOf, type Conflict, conflictOf, isLikely, ranked } from './conflicts/columns.ts';
+import { type Access, accessOf, type Conflict, conflictOf, isLikely, ranked } from './conflicts/conflict.ts';
 import type { Exchange, Write } from './model/exchange.ts';
 import { canBorrow } from './model/invocation.ts';
 import { loginOf } from './model/values.ts';

@@ -8,7 +8,7 @@ import { isDeletion } from '../model/endpoint-names.ts';
 import type { Exchange, Write } from '../model/exchange.ts';
 import { conditionWordsOf } from '../model/footprint.ts';
 import { isSameRow, type Row } from '../model/rows.ts';
-import { dataChangedBy } from './columns.ts';
+import { dataChangedBy } from './conflict.ts';
 
 // Conflicts by rows, for two requests that have run on the same data. `tables.ts` has the overview.
 

@@ -4,7 +4,7 @@ import { itemOrigin } from '../../engine/origins/item.ts';
 import type { Entry } from '../../instruments/harness/entry.ts';
 import type { Instruments } from '../../instruments/harness/instruments.ts';
 import { callsOf, type Reference, type Sampling } from '../../instruments/harness/sampler.ts';
-import { mayConflictByCalls } from '../../plan/conflicts/tables.ts';
+import { mayConflictByCalls } from '../../plan/conflicts/access.ts';
 import { readOf, variantOf, type WrittenOperation } from './entries.ts';
 
 /** @property first is `entry`, or its variant for an item that has been through `prefix` */

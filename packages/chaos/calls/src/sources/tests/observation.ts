@@ -1,6 +1,6 @@
 import type { Route } from '@qflow/adapters';
 import type { Statement } from '../../instruments/trace/statement.ts';
-import type { TableUse } from '../../plan/conflicts/tables.ts';
+import type { TableUse } from '../../plan/conflicts/access.ts';
 import type { Exchange } from '../../plan/model/exchange.ts';
 import type { Invocation } from '../../plan/model/invocation.ts';
 import type { UntestedReason } from '../../plan/model/untested.ts';

@@ -1,6 +1,6 @@
 import { groupsOf, type KnownTraffic, type NonEmpty } from '@qflow/core';
 import { digestOf } from '../../../cases/case-id.ts';
-import { mayConflictInTest, writesTableOf } from '../../../plan/conflicts/tables.ts';
+import { mayConflictInTest, writesTableOf } from '../../../plan/conflicts/access.ts';
 import { MOST_TRIES } from '../../../plan/jobs.ts';
 import { CAUSES, FARTHEST } from '../../../plan/request-pairs.ts';
 import { hasSucceeded, type Observation } from '../observation.ts';

@@ -2,7 +2,7 @@ import { groupsOf, type KnownCoverage, KnownTraffic, type NonEmpty } from '@qflo
 import { digestOf } from '../../../cases/case-id.ts';
 import { matchesEndpoint } from '../../../instruments/http/routes.ts';
 import type { ForeignKey } from '../../../instruments/state/stores.ts';
-import { mayConflictAcrossTests } from '../../../plan/conflicts/tables.ts';
+import { mayConflictAcrossTests } from '../../../plan/conflicts/access.ts';
 import { Traffic, untestedReasonIn } from '../../../plan/endpoints.ts';
 import type { Filter } from '../../../plan/filter.ts';
 import { type Exchange, isSuccess } from '../../../plan/model/exchange.ts';

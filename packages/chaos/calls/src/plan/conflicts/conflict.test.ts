@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Change } from '../../instruments/state/stores.ts';
 import { rowOf } from '../../testing/exchanges.ts';
 import { replayOn, rowsWith } from '../../testing/replays.ts';
-import { accessOf, type Conflict, conflictOf, ranked } from './columns.ts';
+import { accessOf, type Conflict, conflictOf, ranked } from './conflict.ts';
 import { haveCommonRow } from './rows.ts';
 
 const rows = rowsWith({ carts: [{ id: 1 }, { id: 2 }], users: [{ id: 7 }] }, 'lines.cart_id carts');
