@@ -1,4 +1,5 @@
-import { type Access, accessOf, type Conflict, conflictOf, isLikely, ranked } from './conflicts/conflict.ts';
+import { type Access, accessOfReplay } from './conflicts/access.ts';
+import { ACROSS_TESTS, type Conflict, conflictOf, isLikely, ranked } from './conflicts/conflict.ts';
 import type { Exchange, Write } from './model/exchange.ts';
 import { canBorrow } from './model/invocation.ts';
 import { loginOf } from './model/values.ts';
@@ -43,11 +44,11 @@ export function crossTestPairsIn(
   const all = paths.all
     .filter((path) => !isWeak(path) && !paths.isSkipped(path.sample))
     .sort((one, other) => onlyAdds(one) - onlyAdds(other) || idsIn(one) - idsIn(other) || placeOf(one) - placeOf(other))
-    .map((path, rank): Candidate => ({ path, access: accessOf(path.sample), rank }));
+    .map((path, rank): Candidate => ({ path, access: accessOfReplay(path.sample), rank }));
 
   return all.flatMap((owner) => {
     const partners = all.flatMap((other) => {
-      const conflict = other === owner ? undefined : conflictOf(owner.access, other.access);
+      const conflict = other === owner ? undefined : conflictOf(owner.access, other.access, ACROSS_TESTS);
       if (conflict === undefined || haveMet(other.path.sample, owner.path.sample)) return [];
       const belongsHere = isOwner(owner, other) || (isBothWays && mayBorrow(owner.path, other.path));
       return belongsHere ? { other: other.path, conflict } : [];
@@ -64,7 +65,7 @@ function isOwner(candidate: Candidate, guest: Candidate): boolean {
 
 function ownerScore(owner: Candidate, guest: Candidate): number {
   if (!mayBorrow(owner.path, guest.path)) return Number.MIN_SAFE_INTEGER;
-  const mayUndoGuest = conflictOf(owner.access, guest.access)?.undoes === true;
+  const mayUndoGuest = conflictOf(owner.access, guest.access, ACROSS_TESTS)?.undoes === true;
   return Number(mayUndoGuest) - 2 * countMissing(owner.path, guest.path);
 }
 

@@ -1,62 +1,149 @@
-import type { ForeignKey } from '../../instruments/state/stores.ts';
-import { type Call, isAmong, isSameTable } from '../../instruments/trace/call.ts';
-import { meets } from '../../instruments/trace/timers.ts';
+import { traitsOf } from '@qflow/protocols';
+import { uniq } from 'es-toolkit';
+import type { Change, ForeignKey } from '../../instruments/state/stores.ts';
+import { type Call, isSameTable, plainTable } from '../../instruments/trace/call.ts';
+import { lockOrdersIn, tableLockedBy, transactionsIn } from '../../instruments/trace/locks.ts';
+import type { Statement } from '../../instruments/trace/statement.ts';
+import { changedCells } from '../effects.ts';
 import { isDeletion } from '../model/endpoint-names.ts';
+import type { Exchange } from '../model/exchange.ts';
 
-// This folder decides which two requests conflict, and so are worth a race. The answer gets more exact as more is known about them.
-//
-// Take "close a cart" and "add a line to a cart":
-// 1. Their statements show that each writes a table that the other uses. This file needs no more, and so chooses what to replay.
-// 2. Their replays show that one changes `carts.state`, which the other reads before it writes. `columns.ts` ranks such conflicts.
-// 3. Run on the same data, they prove to deal with the same cart, or not. `rows.ts` tells that.
+// The input of the rule for conflicts, from what is known about an entry. Where less is known, the access assumes more.
 
-/** The tables in the statements of one request. */
-export interface TableUse {
-  readonly touches: readonly string[];
-  /** The tables that get new rows, and the services that get a message. */
-  readonly adds: readonly string[];
-  /** The tables whose existing rows the request changes or removes. */
-  readonly changes: readonly string[];
-  readonly removes: readonly string[];
+/** The tables and columns that one entry reads and writes. */
+export interface Access {
+  readonly calls: readonly { readonly touches: readonly string[]; readonly writes: readonly string[] }[];
+  readonly touched: readonly string[];
+  readonly read: readonly string[];
+  /** Read without a lock, before a write. */
+  readonly checked: readonly string[];
+  readonly added: readonly string[];
+  readonly removed: readonly string[];
+  readonly changed: readonly string[];
+  readonly written: readonly string[];
+  /** These tables hold the parents of its rows. */
+  readonly needed: readonly string[];
+  /** As `table.column`. */
+  readonly changedColumns: readonly string[];
+  /** It moves these by one. */
+  readonly countedColumns: readonly string[];
+  /** It writes these with the values that it has read without a lock. */
+  readonly rewrittenColumns: readonly string[];
+  readonly locks: ReturnType<typeof lockOrdersIn>;
 }
 
-interface Request {
-  readonly endpoint: string;
-  readonly statements: TableUse;
+/** Without the order of the calls, any of them may be a check. */
+function accessOfTables(calls: Access['calls']): Access {
+  const touched = uniq(calls.flatMap(({ touches }) => touches));
+  const written = uniq(calls.flatMap(({ writes }) => writes));
+  return {
+    calls,
+    touched,
+    read: touched,
+    checked: touched,
+    added: written,
+    removed: [],
+    changed: [],
+    written,
+    needed: [],
+    changedColumns: [],
+    countedColumns: [],
+    rewrittenColumns: [],
+    locks: [],
+  };
 }
 
-const overlap = (some: readonly string[], others: readonly string[]): boolean =>
-  some.some((table) => isAmong(table, others));
-
-export const writesTableOf = (writer: TableUse, reader: TableUse): boolean =>
-  overlap([...writer.adds, ...writer.changes], reader.touches);
-
-/** For requests of different tests: each writes a table that the other uses, or one removes rows there. */
-export const mayConflictAcrossTests = ({ statements: one }: Request, { statements: other }: Request): boolean =>
-  (writesTableOf(one, other) && writesTableOf(other, one)) ||
-  overlap(one.removes, other.touches) ||
-  overlap(other.removes, one.touches);
-
-/** For requests of one test: both may change one row, or one may take away a row that the other needs. */
-export function mayConflictInTest(one: Request, other: Request): boolean {
-  function takesAway({ statements, endpoint }: Request, user: Request): boolean {
-    const mayMarkAsDeleted = isDeletion(endpoint) || statements.changes.length > 1;
-    return overlap(mayMarkAsDeleted ? statements.changes : statements.removes, user.statements.touches);
-  }
-  return overlap(one.statements.changes, other.statements.changes) || takesAway(one, other) || takesAway(other, one);
+/** The distinct statements of a request that has not been replayed. An update may mark a row as deleted. */
+export function accessOfStatements(statements: readonly Statement[], endpoint: string): Access {
+  const tablesOf = (...verbs: readonly Statement['verb'][]) =>
+    uniq(statements.flatMap(({ verb, writes }) => (verbs.includes(verb) ? writes.map(plainTable) : [])));
+  const changed = tablesOf('changes', 'removes');
+  const mayMarkAsDeleted = isDeletion(endpoint) || changed.length > 1;
+  const calls = statements.map(({ touches, writes, verb }) => ({
+    touches: touches.map(plainTable),
+    writes: verb === undefined ? [] : writes.map(plainTable),
+  }));
+  return { ...accessOfTables(calls), changed, removed: mayMarkAsDeleted ? changed : tablesOf('removes') };
 }
 
-/** For written operations: one touches a table that the other writes, or a table that refers to such a one. */
-export function mayConflictByCalls(
-  own: readonly Call[],
-  other: readonly Call[],
-  foreignKeys: readonly ForeignKey[],
-): boolean {
+/**
+ * The calls of a written operation. A write may cascade to the tables that refer to its own. A store without tables counts as one
+ * table, and a stored function may read all of its store.
+ */
+export function accessOfCalls(calls: readonly Call[], foreignKeys: readonly ForeignKey[]): Access {
   const childrenOf = (table: string) => foreignKeys.flatMap((key) => (isSameTable(key.target, table) ? key.table : []));
-  const withChildren = (call: Call): Call => ({
-    ...call,
-    writes: [...call.writes, ...call.writes.flatMap(childrenOf)],
-  });
-  const others = other.map(withChildren);
-  return others.some(({ mayWrite }) => mayWrite) || own.some((call) => meets(withChildren(call), others));
+  return accessOfTables(
+    calls.map(({ dependency, protocol, kind, touches, writes, mayWrite, isBlocking }) => {
+      const { hasTransactions, isBroker } = traitsOf(protocol);
+      const wholeStore = `all of ${dependency}`;
+      const written = writes.length === 0 ? [] : [wholeStore, ...writes, ...writes.flatMap(childrenOf)];
+      const namesTables = hasTransactions && !((mayWrite || isBlocking) && touches.length === 0);
+      const seen = namesTables ? touches : [wholeStore];
+      const isPublish = isBroker && kind === 'write';
+      return { touches: isPublish ? [] : seen.map(plainTable), writes: written.map(plainTable) };
+    }),
+  );
 }
+
+/** The changes of an entry without caches and queues. A row in which only times change counts only where a write has no other. */
+export function dataChangedBy({ changes, isRead }: Exchange): readonly Change[] {
+  const stored = changes.filter(({ expires, isOfQueueLibrary }) => !expires && !isOfQueueLibrary);
+  const isStamp = (change: Change): boolean =>
+    change.before !== undefined &&
+    change.after !== undefined &&
+    changedCells(change).every(({ holdsTime }) => holdsTime);
+  return !isRead && stored.every(isStamp) ? stored : stored.filter((change) => !isStamp(change));
+}
+
+/** A replay shows the order of the calls, the locks and the changed columns. */
+export function accessOfReplay(exchange: Exchange): Access {
+  const { calls: all, touches, footprint } = exchange;
+  const calls = all.filter(({ isOfJob, kind }) => !isOfJob && (kind === 'read' || kind === 'write'));
+  const changes = dataChangedBy(exchange);
+  const tablesOf = (some: typeof changes) => uniq(some.map(({ table }) => plainTable(table)));
+  const cells = changes.flatMap((change) =>
+    changedCells(change).map(({ column, step }) => ({
+      name: `${plainTable(change.table)}.${column.toLowerCase()}`,
+      step,
+    })),
+  );
+  const changedColumns = uniq(cells.map(({ name }) => name));
+
+  const underLock = transactionsIn(all).flatMap((one) =>
+    one.filter((_, at) => one.slice(0, at + 1).some(tableLockedBy)),
+  );
+  const isFreeRead = (call: Call): boolean => call.kind === 'read' && !underLock.includes(call);
+  const lastWrite = calls.findLastIndex(({ kind }) => kind === 'write');
+  const rewritten = calls.flatMap((call, place) => {
+    const table = tableLockedBy(call);
+    const read = calls
+      .slice(0, place)
+      .findLast((one) => one.kind === 'read' && plainTable(one.touches[0] ?? '') === table);
+    const isOfData = table !== undefined && tablesOf(changes).includes(table);
+    return isOfData && read && isFreeRead(read) ? assignedBy(call).map((column) => `${table}.${column}`) : [];
+  });
+  return {
+    calls: calls.map((call) => ({
+      touches: call.touches.map(plainTable),
+      writes: call.writes.map(plainTable).filter((table) => tablesOf(changes).includes(table)),
+    })),
+    touched: touches.map(plainTable),
+    read: uniq(calls.flatMap((call) => (call.kind === 'read' ? call.touches.map(plainTable) : []))),
+    checked: uniq(
+      calls.flatMap((call, at) => (at < lastWrite && isFreeRead(call) ? call.touches.map(plainTable) : [])),
+    ),
+    added: tablesOf(changes.filter(({ before }) => before === undefined)),
+    removed: tablesOf(changes.filter(({ after }) => after === undefined)),
+    changed: tablesOf(changes.filter(({ before }) => before !== undefined)),
+    written: tablesOf(changes),
+    needed: uniq(footprint?.written.flatMap(({ parents }) => parents.map(({ table }) => table)) ?? []),
+    changedColumns,
+    countedColumns: uniq(cells.flatMap(({ name, step }) => (Math.abs(step) === 1 ? name : []))),
+    rewrittenColumns: uniq(rewritten).filter((column) => !changedColumns.includes(column)),
+    locks: lockOrdersIn(all),
+  };
+}
+
+/** The columns to which an UPDATE gives a value of the application. */
+const assignedBy = ({ shape }: Call): readonly string[] =>
+  /^update .*? set (.*?)(?: where |$)/.exec(shape)?.[1]?.match(/\w+(?= = \?)/g) ?? [];

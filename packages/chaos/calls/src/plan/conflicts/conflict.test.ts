@@ -1,8 +1,10 @@
 import { expect, test } from 'vitest';
 import type { Change } from '../../instruments/state/stores.ts';
+import { statementOf } from '../../instruments/trace/statement.ts';
 import { rowOf } from '../../testing/exchanges.ts';
-import { replayOn, rowsWith } from '../../testing/replays.ts';
-import { accessOf, type Conflict, conflictOf, ranked } from './conflict.ts';
+import { foreignKeys, replayOn, rowsWith, statements } from '../../testing/replays.ts';
+import { accessOfReplay as accessOf, accessOfCalls, accessOfStatements } from './access.ts';
+import { ACROSS_TESTS, type Conflict, conflictOf, REASONS, ranked, WITHIN_TEST } from './conflict.ts';
 import { haveCommonRow } from './rows.ts';
 
 const rows = rowsWith({ carts: [{ id: 1 }, { id: 2 }], users: [{ id: 7 }] }, 'lines.cart_id carts');
@@ -43,11 +45,53 @@ test.each([
   ['check', add(1, READ_CART), close],
   ['read', add(1, READ_CART, READ_CART), raise],
   ['read', add(1, 'begin', `${READ_CART} for update`), lockedClose],
-  [undefined, add(1, READ_CART), raise],
+  ['single read', add(1, READ_CART), raise],
+  [undefined, add(1), raise],
 ])('the conflict is %s, whichever entry comes first', (reason, ...pair) => {
   const [one, other] = pair.map(accessOf);
 
-  expect([conflictOf(one!, other!)?.reason, conflictOf(other!, one!)?.reason]).toEqual([reason, reason]);
+  expect([conflictOf(one!, other!, REASONS)?.reason, conflictOf(other!, one!, REASONS)?.reason]).toEqual([
+    reason,
+    reason,
+  ]);
+});
+
+const fromStatements = ({ calls }: typeof raise, endpoint = 'POST /a') =>
+  accessOfStatements(calls.map(statementOf), endpoint);
+
+test('statements alone choose every pair whose replays will conflict over a table that both use', () => {
+  const all = [rename, lockedRename, raise, close, lockedClose, remove, add(1, READ_CART), both(TOTAL, VISIT)];
+  const pairs = all.flatMap((one) => all.map((other) => [one, other] as const));
+  const conflicting = pairs.filter(([one, other]) => conflictOf(accessOf(one), accessOf(other), ACROSS_TESTS));
+  const missed = conflicting.filter(
+    ([one, other]) => !conflictOf(fromStatements(one), fromStatements(other), ACROSS_TESTS),
+  );
+
+  expect(conflicting.length).toBeGreaterThan(all.length);
+  expect(missed).toEqual([]);
+});
+
+test('within a test, an update counts as a removal where its endpoint deletes', () => {
+  const reader = fromStatements(add(1, READ_CART));
+  const reasons = ['DELETE /carts/{id}', 'PUT /carts/{id}'].map(
+    (endpoint) => conflictOf(fromStatements(raise, endpoint), reader, WITHIN_TEST)?.reason,
+  );
+
+  expect(reasons).toEqual(['removal', undefined]);
+});
+
+test.each([
+  [true, 'a read of its table', 'postgres', READ_CART],
+  [true, 'a write to a table that refers to its own', 'postgres', INSERT],
+  [false, 'a write to another table', 'postgres', VISIT],
+  [true, 'any call to a store without tables', 'redis', 'select id from users'],
+] as const)('it is %s that a written operation conflicts with %s', (conflicts, _, protocol, sql) => {
+  const [own, other] = [TOTAL, sql].map((shape) => {
+    const calls = statements(shape).map((call) => ({ ...call, protocol }));
+    return accessOfCalls(calls, foreignKeys('lines.cart_id carts'));
+  });
+
+  expect(conflictOf(own!, other!, REASONS) !== undefined).toBe(conflicts);
 });
 
 test('a replay on another parent meets no row', () => {
@@ -66,7 +110,9 @@ test('the likely reasons take turns, and a second path of an endpoint waits', ()
 
 test('a save that would undo a count outweighs one that would undo a text', () => {
   const relabel = entry('/a', [rowOf('carts', { id: 1, total: 'a' }, { id: 1, total: 'b' })], TOTAL);
-  const [ofCount, ofText] = [raise, relabel].map((other) => conflictOf(accessOf(rename), accessOf(other))!.weight);
+  const [ofCount, ofText] = [raise, relabel].map(
+    (other) => conflictOf(accessOf(rename), accessOf(other), REASONS)!.weight,
+  );
 
   expect(ofCount).toBeGreaterThan(ofText!);
 });
@@ -74,7 +120,9 @@ test('a save that would undo a count outweighs one that would undo a text', () =
 test('the stamp of a read makes no conflict, and that of a write does', () => {
   const times = ['2026-01-01T10:00:00Z', '2026-01-01T11:00:00Z'].map((seen) => ({ id: 1, seen }));
   const stamp = entry('/a', [rowOf('carts', times[0], times[1])], 'update carts set seen = ? where id = ?');
-  const reasons = [true, false].map((isRead) => conflictOf(accessOf({ ...stamp, isRead }), accessOf(raise))?.reason);
+  const reasons = [true, false].map(
+    (isRead) => conflictOf(accessOf({ ...stamp, isRead }), accessOf(raise), ACROSS_TESTS)?.reason,
+  );
 
   expect(reasons).toEqual([undefined, 'same table']);
 });

@@ -8,9 +8,9 @@ import { isDeletion } from '../model/endpoint-names.ts';
 import type { Exchange, Write } from '../model/exchange.ts';
 import { conditionWordsOf } from '../model/footprint.ts';
 import { isSameRow, type Row } from '../model/rows.ts';
-import { dataChangedBy } from './conflict.ts';
+import { dataChangedBy } from './access.ts';
 
-// Conflicts by rows, for two requests that have run on the same data. `tables.ts` has the overview.
+// Whether two requests that have run on the same data deal with the same rows. `conflict.ts` has the overview.
 
 export const idOf = ({ service, table, key }: Change): string => `${service} ${table} ${key}`;
 

@@ -4,7 +4,8 @@ import { itemOrigin } from '../../engine/origins/item.ts';
 import type { Entry } from '../../instruments/harness/entry.ts';
 import type { Instruments } from '../../instruments/harness/instruments.ts';
 import { callsOf, type Reference, type Sampling } from '../../instruments/harness/sampler.ts';
-import { mayConflictByCalls } from '../../plan/conflicts/access.ts';
+import { accessOfCalls } from '../../plan/conflicts/access.ts';
+import { conflictOf, REASONS } from '../../plan/conflicts/conflict.ts';
 import { readOf, variantOf, type WrittenOperation } from './entries.ts';
 
 /** @property first is `entry`, or its variant for an item that has been through `prefix` */
@@ -19,8 +20,10 @@ interface Tested {
 async function whyApart({ requester, stores, run }: Instruments, plain: Reference, other: Entry) {
   if (run.selection === 'all' || typeof run.selection === 'object') return undefined;
   const { calls, reply } = await requester.profileOf(other);
-  if (reply.outcome !== 'accepted' || mayConflictByCalls(callsOf(plain), calls, stores.foreignKeys)) return undefined;
-  return 'they share no table; --all-cases races them too';
+  if (reply.outcome !== 'accepted' || calls.some(({ mayWrite }) => mayWrite)) return undefined;
+  const own = accessOfCalls(callsOf(plain), stores.foreignKeys);
+  const conflict = conflictOf(own, accessOfCalls(calls, stores.foreignKeys), REASONS);
+  return conflict ? undefined : 'they share no table; --all-cases races them too';
 }
 
 export async function* pairsOf(context: Sampling, plain: Reference, tested: Tested): AsyncIterable<Pair> {

@@ -1,13 +1,12 @@
 import type { Route } from '@qflow/adapters';
 import type { Statement } from '../../instruments/trace/statement.ts';
-import type { TableUse } from '../../plan/conflicts/access.ts';
 import type { Exchange } from '../../plan/model/exchange.ts';
 import type { Invocation } from '../../plan/model/invocation.ts';
 import type { UntestedReason } from '../../plan/model/untested.ts';
 import type { Login } from '../../plan/model/values.ts';
 
 /** The calls of an invocation, without their arguments. Invocations with the same calls share one such object. */
-export interface Statements extends TableUse {
+export interface Statements {
   readonly all: readonly Statement[];
   /** Stands for the shapes of all its calls. */
   readonly digest: string;
@@ -15,6 +14,8 @@ export interface Statements extends TableUse {
   readonly digestOfWrites: string;
   /** Such as `adds lines; changes carts`. Empty where it writes nothing. */
   readonly summary: string;
+  /** It adds rows, or changes some in a table from which it removes none. So it may use up a quota. */
+  readonly mayUseUp: boolean;
 }
 
 export interface Outcome {

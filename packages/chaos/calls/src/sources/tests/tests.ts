@@ -211,7 +211,9 @@ function conclude(instruments: Instruments, { observed, work }: Stages, selectio
   const { coverage } = schedule;
   const { result, whyFailed, observations, names } = observed;
   const { rows } = planned.plan;
-  const hasCalls = observations.some(({ statements }) => statements.touches.length > 0 || statements.summary !== '');
+  const hasCalls = observations.some(
+    ({ statements }) => statements.summary !== '' || statements.all.some(({ touches }) => touches.length > 0),
+  );
   const changesNothing = rows.some(
     ({ untestedReason }) => untestedReason?.cause === 'no-change' || untestedReason?.cause === 'never-succeeded',
   );

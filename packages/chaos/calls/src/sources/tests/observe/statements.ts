@@ -22,22 +22,22 @@ export class StatementTable {
     const digest = (some: readonly Statement[]): string =>
       digestOf(sortedSet(some.map(({ verb, shape }) => `${verb} ${shape}`)).join('\n'));
     const key = digest(all);
-    if (this.#sets.has(key)) return this.#sets.get(key)!;
+    const known = this.#sets.get(key);
+    if (known !== undefined) return known;
     const tablesOf = (...verbs: readonly Statement['verb'][]) =>
       sortedSet(all.flatMap(({ verb, writes }) => (verbs.includes(verb) ? writes : [])));
     const summary = (['adds', 'removes', 'changes'] as const)
       .flatMap((verb) => (tablesOf(verb).length === 0 ? [] : `${verb} ${tablesOf(verb).join(', ')}`))
       .join('; ');
-    this.#sets.set(key, {
+    const removes = tablesOf('removes');
+    const set = {
       all: [...new Set(all)],
       digest: key,
       digestOfWrites: digest(all.filter(({ verb }) => verb !== undefined)),
       summary,
-      touches: sortedSet(all.flatMap(({ touches }) => touches)),
-      adds: tablesOf('adds'),
-      changes: tablesOf('changes', 'removes'),
-      removes: tablesOf('removes'),
-    });
-    return this.#sets.get(key)!;
+      mayUseUp: tablesOf('adds').length > 0 || tablesOf('changes').some((table) => !removes.includes(table)),
+    };
+    this.#sets.set(key, set);
+    return set;
   }
 }

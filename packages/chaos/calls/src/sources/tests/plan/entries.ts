@@ -43,8 +43,8 @@ export function entriesAmong(
 const isPartOf = (part: Statements, whole: Statements): boolean => part.all.every((one) => whole.all.includes(one));
 
 /** Whether a function only prepares its test, as a factory does. @param isFollowed its test goes on to another entry */
-function isSetUp({ all, changes }: Statements, isFollowed: boolean): boolean {
-  const onlyAdds = changes.length === 0;
+function isSetUp({ all }: Statements, isFollowed: boolean): boolean {
+  const onlyAdds = all.every(({ verb }) => verb === undefined || verb === 'adds');
   const readsNothing = all.every(({ verb, isOfSchema }) => verb !== undefined || isOfSchema);
   const prepares = isFollowed || all.some(({ isOfSchema }) => isOfSchema);
   return prepares ? onlyAdds || readsNothing : onlyAdds && readsNothing;

@@ -1,6 +1,8 @@
 import { groupsOf, type KnownTraffic, type NonEmpty } from '@qflow/core';
 import { digestOf } from '../../../cases/case-id.ts';
-import { mayConflictInTest, writesTableOf } from '../../../plan/conflicts/access.ts';
+import { getOrInsert } from '../../../instruments/get-or-insert.ts';
+import { type Access, accessOfStatements } from '../../../plan/conflicts/access.ts';
+import { conflictOf, WITHIN_TEST } from '../../../plan/conflicts/conflict.ts';
 import { MOST_TRIES } from '../../../plan/jobs.ts';
 import { CAUSES, FARTHEST } from '../../../plan/request-pairs.ts';
 import { hasSucceeded, type Observation } from '../observation.ts';
@@ -29,6 +31,14 @@ export const byName = (one: Observation, other: Observation): number =>
 
 const kindOf = ({ endpoint, outcome, statements }: Observation): string =>
   `${endpoint} ${outcome?.status} ${outcome?.reportsError === true} ${statements.summary}`;
+
+const accesses = new WeakMap<Observation, Access>();
+
+export const accessOf = (one: Observation): Access =>
+  getOrInsert(accesses, one, () => accessOfStatements(one.statements.all, one.endpoint));
+
+const writesTableOf = (writer: Observation, reader: Observation): boolean =>
+  accessOf(writer).written.some((table) => accessOf(reader).touched.includes(table));
 
 const writes = (one: Observation): boolean => hasSucceeded(one) && one.statements.summary !== '';
 
@@ -93,10 +103,10 @@ function stretchesIn(test: readonly Observation[]): readonly Stretch[] {
     });
     if (writes(second)) {
       earlier.push(second);
-      const met = near.filter((first) => first.isEvent || mayConflictInTest(first, second));
+      const met = near.filter((first) => first.isEvent || conflictOf(accessOf(first), accessOf(second), WITHIN_TEST));
       return groupsOf(met, kindOf).map((same) => stretchFrom(same.at(-1)!));
     }
-    const causes = near.filter(({ statements }) => writesTableOf(statements, second.statements)).slice(-CAUSES);
+    const causes = near.filter((first) => writesTableOf(first, second)).slice(-CAUSES);
     return isRefusal(second) && causes.length > 0 ? [stretchFrom(causes[0]!, causes.at(-1))] : [];
   });
 }
@@ -130,9 +140,8 @@ export function replaysForLimits(observations: readonly Observation[]): readonly
     same.flatMap((last, place) => {
       const next = same[place + 1];
       if (next?.outcome === undefined || next.outcome.status >= 500 || writes(next)) return [];
-      const { adds, changes, removes } = last.statements;
-      const usesUp = writes(last) && adds.length + changes.length > removes.length;
-      const isLimit = usesUp && last.isRepeatable && !last.isRead && writesTableOf(last.statements, next.statements);
+      const usesUp = writes(last) && last.statements.mayUseUp;
+      const isLimit = usesUp && last.isRepeatable && !last.isRead && writesTableOf(last, next);
       return isLimit ? { last, accepted: same.slice(0, place).filter(writes).length } : [];
     }),
   );

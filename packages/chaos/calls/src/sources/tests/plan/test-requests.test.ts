@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import type { Statement } from '../../../instruments/trace/statement.ts';
 import { Effects } from '../../../plan/effects.ts';
 import { Filter } from '../../../plan/filter.ts';
 import { type Borrowing, countCrossTestPairs, jobsOf } from '../../../plan/jobs.ts';
@@ -18,22 +19,18 @@ function requestsOf([test, ...lines]: Test) {
     const tables = (isOld: boolean) => changes.flatMap(({ table, before }) => (!!before === isOld ? table : []));
     const [adds, changed] = [tables(false), tables(true)];
     const summary = [...adds, ...changed].join();
+    const all: Statement[] = [
+      { shape: '', touches, writes: [] },
+      { shape: '', touches: [], writes: adds, verb: 'adds' },
+      { shape: '', touches: [], writes: changed, verb: 'changes' },
+    ];
     const key = `${place} ${test}`;
     const observation: Omit<Observation, 'order'> = {
       ...{ key, test, carrier: test, endpoint, isRead, hasRoute: true, isRepeatable: true },
       ...{ isShared: false, isEvent: false, mayWriteLate: false, fields: '', input: lines[place]!, reads: [] },
       kind: 'request',
       outcome: Object(response),
-      statements: {
-        all: [],
-        digest: summary,
-        digestOfWrites: summary,
-        summary,
-        touches,
-        adds,
-        changes: changed,
-        removes: [],
-      },
+      statements: { all, digest: summary, digestOfWrites: summary, summary, mayUseUp: summary !== '' },
     };
     const effects = new Effects([exchange], {});
     const paths = changes.length > 0 && { effect: effects.of(exchange) };

@@ -2,7 +2,7 @@ import { groupsOf, type KnownCoverage, KnownTraffic, type NonEmpty } from '@qflo
 import { digestOf } from '../../../cases/case-id.ts';
 import { matchesEndpoint } from '../../../instruments/http/routes.ts';
 import type { ForeignKey } from '../../../instruments/state/stores.ts';
-import { mayConflictAcrossTests } from '../../../plan/conflicts/access.ts';
+import { ACROSS_TESTS, conflictOf } from '../../../plan/conflicts/conflict.ts';
 import { Traffic, untestedReasonIn } from '../../../plan/endpoints.ts';
 import type { Filter } from '../../../plan/filter.ts';
 import { type Exchange, isSuccess } from '../../../plan/model/exchange.ts';
@@ -12,7 +12,16 @@ import { Usage } from '../../../plan/noise.ts';
 import { type Observed, type Planned, plannedPath, type Untestable } from '../../../plan/observed.ts';
 import { nameOfPath, type Path, Paths, pathWith, type Samples } from '../../../plan/paths.ts';
 import { hasSucceeded, type Observation, type Replay, type ReplayLog } from '../observation.ts';
-import { byName, chooseReplays, type Group, groupsIn, knownIn, replaysForLimits, replaysForPairs } from './replays.ts';
+import {
+  accessOf,
+  byName,
+  chooseReplays,
+  type Group,
+  groupsIn,
+  knownIn,
+  replaysForLimits,
+  replaysForPairs,
+} from './replays.ts';
 
 /** An effect that so many GET endpoints have is a habit of every request, such as a row that is made on first use. */
 const HABIT = 2;
@@ -66,9 +75,9 @@ export class TestRequests {
     const wants = (endpoint: string): boolean => filter.wants(endpoint);
     this.#groups = groupsIn(sendable);
     const wanted = this.#groups.filter(([first]) => wants(first.endpoint));
-    const partners = this.#groups.filter(
-      ([first]) => hasRaces && !wants(first.endpoint) && wanted.some(([other]) => mayConflictAcrossTests(first, other)),
-    );
+    const isPartner = ([first]: Group): boolean =>
+      !wants(first.endpoint) && wanted.some(([other]) => conflictOf(accessOf(first), accessOf(other), ACROSS_TESTS));
+    const partners = hasRaces ? this.#groups.filter(isPartner) : [];
     this.#limits = hasRaces ? replaysForLimits(sendable).filter(({ endpoint }) => wants(endpoint)) : [];
     this.#replays = new Set([
       ...this.#limits,
