@@ -101,7 +101,8 @@ export class CaseRunner {
       occurrencesIn(attempt).every((own) => findings.isInBaseline(own)),
     );
     const unseen = first === null ? [] : occurrencesIn(first).filter((own) => !findings.has(own));
-    const counted = unseen.every((own) => findings.isInBaseline(own)) ? first : await confirmed(context, one, first!);
+    const isNew = first !== null && !unseen.every((own) => findings.isInBaseline(own));
+    const counted = isNew ? await confirmed(context, one, first) : first;
     if (first === null || counted === null) {
       this.#end(one, { ...one.result, outcome: 'not-reached' });
       return false;

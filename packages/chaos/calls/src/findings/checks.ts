@@ -6,6 +6,7 @@ import {
   casesIn,
   consequences,
   findingsOf,
+  isNonEmpty,
   valuesOfEvents,
 } from '@qflow/core';
 import { type CheckName, checks } from './check-table.ts';
@@ -31,9 +32,9 @@ export const checkOf = (name: CheckName): Checker => ({
     const findings = [...new Map(all.map((one) => [one.id, one])).values()].sort(
       (one, other) => consequences.indexOf(one.consequence) - consequences.indexOf(other.consequence),
     );
-    if (findings.length === 0) return pass();
+    if (!isNonEmpty(findings)) return pass();
     return fail(
-      findings[0]!.summary,
+      findings[0].summary,
       findings.flatMap(({ check, exit, ...finding }) => [...(exit ? [{ ...exit }] : []), finding]),
     );
   },
@@ -49,9 +50,9 @@ export const callsReached: Checker = {
     if (open !== undefined) return inconclusive(`in "${open.name}", ${open.why}`);
     const cases = casesIn(history);
     const missed = cases.filter(({ outcome }) => outcome === 'not-reached');
-    if (missed.length === 0) return pass();
+    if (!isNonEmpty(missed)) return pass();
     return inconclusive(
-      `${missed.length} of ${cases.length} cases did not meet their call, such as "${missed[0]!.name}"; a cache or an open circuit breaker may hide it`,
+      `${missed.length} of ${cases.length} cases did not meet their call, such as "${missed[0].name}"; a cache or an open circuit breaker may hide it`,
     );
   },
 };

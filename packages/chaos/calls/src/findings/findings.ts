@@ -120,9 +120,9 @@ export class Findings {
   /** Adds the places in the code. Its errors change data, so it comes after the last case. */
   async locate(): Promise<void> {
     const { cluster, signal } = this.#context.run;
-    const isShown = (id: string, occurrence: Occurrence): boolean => this.#all.get(id)!.occurrence === occurrence;
+    const isShown = (id: string, occurrence: Occurrence): boolean => this.#all.get(id)?.occurrence === occurrence;
     const fresh = [...this.#unlocated].flatMap(([id, occurrence]) =>
-      isShown(id, occurrence) ? this.#all.get(id)! : [],
+      isShown(id, occurrence) ? (this.#all.get(id) ?? []) : [],
     );
     this.#unlocated.clear();
     if (fresh.length === 0 || cluster.logs === undefined) return;

@@ -30,10 +30,11 @@ export const servicesWrittenIn = ({ requests = [] }: Occurrence): readonly strin
 
 /** Where only calls to other services differ. */
 export function fixOfCalls({ violation: { mismatch } }: Occurrence): Fix | undefined {
-  const lines = storedIn(linesIn(mismatch!));
+  if (mismatch === undefined) return undefined;
+  const lines = storedIn(linesIn(mismatch));
   if (lines.length === 0 || !lines.every(({ fact }) => isSent(fact))) return undefined;
   return {
-    cure: mismatch!.extra.length === 0 ? OUTBOX : 'Make this call only after the commit, and with an idempotency key.',
+    cure: mismatch.extra.length === 0 ? OUTBOX : 'Make this call only after the commit, and with an idempotency key.',
   };
 }
 

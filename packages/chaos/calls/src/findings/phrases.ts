@@ -6,9 +6,10 @@ import { type WrongRows, wrongRowsIn } from './wrong-rows.ts';
 const MOST_NAMES = 3;
 
 function nameOf({ table, columns }: WrongRows, { violation }: Occurrence): string {
-  if (columns.length !== 1) return withPlaceholders(table);
-  const { fact } = linesIn(violation.mismatch!).find((line) => line.fact.subject === table)!;
-  return `${withPlaceholders(table)}.${spellingOf(fact, columns[0]!)}`;
+  const [column, ...others] = columns;
+  const line = violation.mismatch && linesIn(violation.mismatch).find(({ fact }) => fact.subject === table);
+  if (column === undefined || others.length > 0 || line === undefined) return withPlaceholders(table);
+  return `${withPlaceholders(table)}.${spellingOf(line.fact, column)}`;
 }
 
 /** The parts of a title. Baseline files and SARIF hold titles, so no part has a value of a row or a request. */

@@ -118,14 +118,10 @@ async function judgeService(
   const wait = `service ${entry.name}`;
   // A deadlock has its own finding, so it fails only where no usual timeout of a pool ends it.
   const isBrief = (application.requests.promises?.within !== undefined && !isDeadlock) || learnt.waitedOut.has(wait);
-  const reply = await untilServed(
-    context,
-    entry,
-    states[0]!,
-    Math.max(requester.withinMs, isBrief ? 0 : WAITS.recovery.ms),
-  );
+  const state = states[0]!;
+  const reply = await untilServed(context, entry, state, Math.max(requester.withinMs, isBrief ? 0 : WAITS.recovery.ms));
   if (reply === undefined) return [];
-  await restoreService(context, entry, states[0]!);
+  await restoreService(context, entry, state);
   if (!isError(reply)) {
     log.leaveOut(
       `the recovery from a burst of ${entry.name}`,
@@ -145,7 +141,7 @@ function stepsOf({ replies, pool, states }: Burst, { point, beforeSecond }: Pool
     requestStep(0, reply, words),
     ...callSteps([point], () => 0),
     { lane: 0, kind: 'fault', text: `${pool.length} of ${replies.length} are held, and released together` },
-    ...callSteps(isDeadlock && beforeSecond!.id !== point.id ? [beforeSecond!] : [], () => 0),
+    ...callSteps(isDeadlock && beforeSecond && beforeSecond.id !== point.id ? [beforeSecond] : [], () => 0),
     { lane: 0, kind: 'note', text: isDeadlock ? 'waits for a second connection' : `${failed} fail` },
     responseStep(0, reply, words),
   ];

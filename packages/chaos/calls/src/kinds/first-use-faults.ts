@@ -4,7 +4,7 @@ import { storedIn } from '../instruments/effects/compare.ts';
 import type { Line } from '../instruments/effects/masks.ts';
 import { isWrittenBy } from '../instruments/effects/roles.ts';
 import { callsOf, entryIn } from '../instruments/harness/sampler.ts';
-import { isOneOf, isSame } from '../instruments/trace/call.ts';
+import { isOneOf } from '../instruments/trace/call.ts';
 import { callFaults } from './call-faults.ts';
 import { kills } from './kills.ts';
 import { type Candidate, casesOf, type Kind, outlineOf } from './kind.ts';
@@ -39,10 +39,11 @@ export const firstUseFaults: Kind<CaseSpec & { readonly part: number }, { parts:
     parts.flatMap(({ spec, use }, part) => {
       const { setUp, trace } = use;
       const point = spec.point!;
-      const rest = setUp.at(-1)!.isInTransaction ? trace.slice(trace.indexOf(setUp.at(-1)!)) : [];
+      const last = setUp.at(-1);
+      const rest = last?.isInTransaction ? trace.slice(trace.indexOf(last)) : [];
       if (!isOneOf(point, setUp.concat(rest.find(({ isDurable }) => isDurable) ?? []))) return [];
       // An error of the first call shows a failure that the process remembers.
-      const isFirst = spec.fault === 'error' && isSame(point, setUp[0]!);
+      const isFirst = spec.fault === 'error' && isOneOf(point, setUp.slice(0, 1));
       const priority = isFirst ? priorityOf(-1) : readsCatalogue(point) && { isEquivalent: true };
       return specOfFirstUse(use, { part, ...spec, ...priority });
     }),

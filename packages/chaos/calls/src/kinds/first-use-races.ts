@@ -36,9 +36,10 @@ export const firstUseRaces: Kind<RaceSpec, { uses: readonly FirstUse[]; orders: 
       const use = uses[spec.pair]!;
       const { trace, differing, tables } = use;
       // The read before a write of the set-up has decided on it.
-      const checks = trace.filter(
-        ({ kind }, at) => kind === 'read' && trace[at + 1]?.kind === 'write' && differing.includes(trace[at + 1]!),
-      );
+      const checks = trace.filter(({ kind }, at) => {
+        const next = trace[at + 1];
+        return kind === 'read' && next?.kind === 'write' && differing.includes(next);
+      });
       const ofOddRows = trace.filter(({ touches }) => touches.some((table) => tables.includes(table)));
       if (!isOneOf(spec.point, [...checks, ...differing, ...ofOddRows])) return [];
       const isTelling = spec.action === 'hold' && isOneOf(spec.point, [...checks, ...differing.slice(0, 1)]);

@@ -19,10 +19,10 @@ import { Script } from './races/script.ts';
 const quota: Quota = { of: 'held reads', most: 3 };
 
 /** @property scenario has the write in its first lane, and the read in its second */
-type HeldRead = { readonly scenario: Scenario; readonly calls: readonly Call[] };
+type HeldRead = { readonly scenario: Scenario; readonly name: string; readonly calls: readonly Call[] };
 
 /** Holds a read between two queries while a write runs. Its response has to be that of before, or that of after. */
-export const heldReads: Kind<AtCall<{ held: number }>, { heldReads: readonly HeldRead[] }> = {
+export const heldReads: Kind<AtCall<{ held: HeldRead }>, { heldReads: readonly HeldRead[] }> = {
   name: 'held-reads',
   noun: 'races of a read with a write',
   description:
@@ -40,16 +40,17 @@ export const heldReads: Kind<AtCall<{ held: number }>, { heldReads: readonly Hel
       await recorder.begin();
       await send(1);
       await recorder.rest(0);
-      all.push({ scenario, calls: [...recorder.trace] });
+      all.push({ scenario, name: read.name, calls: [...recorder.trace] });
     }
     return { heldReads: all };
   },
   plan: ({ name, calls: ofWrite, heldReads: all = [] }) =>
-    all.flatMap(({ scenario, calls }, held) => {
+    all.flatMap((held) => {
+      const { calls } = held;
       const early = queriesOf(calls, [...writtenBy(ofWrite)]).slice(0, -1);
       // The first queries of a framework only check the login.
       return [...early.toReversed(), ...(early.length > 0 ? closingCallIn(calls) : [])].map((point, rank) => ({
-        call: `(${scenario.entries[1]!.name}) ${nameOfCall(point)}`,
+        call: `(${held.name}) ${nameOfCall(point)}`,
         fault: `read during ${name}`,
         point,
         held,
@@ -58,8 +59,8 @@ export const heldReads: Kind<AtCall<{ held: number }>, { heldReads: readonly Hel
         whenBrief: { quota },
       }));
     }),
-  caseOf({ point, held }, context, { heldReads: all }) {
-    const { scenario, calls } = all[held]!;
+  caseOf({ point, held }, context) {
+    const { scenario, calls } = held;
     return {
       requests: [requestOf(context), caseRequest(context, scenario, calls, 1)],
       attempt: context.verifier.checked(() => race(context, scenario, point), false),
@@ -113,14 +114,14 @@ export function judgeHeldRead(
   ignored?: readonly string[],
 ): readonly Violation[] {
   const { subject, status } = raced;
-  if (isError(status) && ![...before, ...after].some((one) => isError(one.status)))
+  if (status && isError(status) && ![...before, ...after].some((one) => isError(one.status)))
     return [
       {
         rule: 'error-in-race',
         subject,
         sender: 'B',
-        status: status!.code,
-        isOnPurpose: status!.meaning === 'unavailable',
+        status: status.code,
+        isOnPurpose: status.meaning === 'unavailable',
       },
     ];
   if ([raced, ...before, ...after].some((one) => one.status?.meaning !== 'ok')) return [];
@@ -128,14 +129,17 @@ export function judgeHeldRead(
   // The hold itself lengthens a duration that the response reports.
   masks.hideFields(/(took|elapsed|latency|[._]ms|[a-z]Ms)$/);
   for (const same of [before, after]) masks.learn(same.map((fact) => [fact]));
-  const [found, old, next] = [raced, before[0]!, after[0]!].map((fact) => masks.linesOf([fact])[0]);
+  const [found] = masks.linesOf([raced]);
+  const [old] = masks.linesOf(before.slice(0, 1));
+  const [next] = masks.linesOf(after.slice(0, 1));
+  if (found === undefined || next === undefined) return [];
   const sinceOld = pathsThatDiffer(old, found);
   const untilNext = pathsThatDiffer(next, found);
   if (sinceOld.length === 0 || untilNext.length === 0) return [];
   const isWrongNumber = (path: string): boolean =>
     untilNext.includes(path) &&
     !path.includes('[]') &&
-    [found, old, next].every((line) => /^-?[\d.]+$/.test(line!.fields.get(path) ?? ''));
+    [found, old, next].every((line) => /^-?[\d.]+$/.test(line?.fields.get(path) ?? ''));
   const rule = sinceOld.some(isWrongNumber) ? 'torn-read' : 'mixed-read';
-  return [{ rule, ...compared(compare([next!], [found!]), 'after the write') }];
+  return [{ rule, ...compared(compare([next], [found]), 'after the write') }];
 }

@@ -1,4 +1,4 @@
-import type { CaseStep } from '@qflow/core';
+import type { CaseStep, NonEmpty } from '@qflow/core';
 import { type Attempt, priorityOf } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import { callSteps } from '../cases/steps.ts';
@@ -18,13 +18,15 @@ interface Sample {
 
 interface Starts {
   readonly stages: readonly Stage[];
-  readonly samples: readonly Sample[];
+  readonly samples: Readonly<NonEmpty<Sample>>;
   /** A second attempt has had all of `promises.within` to outlast the lock of the first, and has still failed. */
   hasWaitedInVain: boolean;
   relearn(): Promise<void>;
 }
 
 interface Kill {
+  readonly stage: Stage;
+  /** Of that stage. */
   readonly place: number;
   readonly point: Call;
   /** The next durable call of its stage. */
@@ -40,27 +42,27 @@ export const killedStart: Kind<AtCall<Kill>, Starts, Starting> = {
   needs: ['kills', 'deployments'],
   async learn(context) {
     const stages = stagesOf(context);
-    const samples = [] as Sample[];
+    const samples: NonEmpty<Sample> = [await cleanStart(context, stages, false)];
+    const learnMasks = () => context.sampler.masks.learn(samples.map(({ facts }) => facts));
     async function relearn(): Promise<void> {
-      context.run.onCase('a start without a fault', 0, 0);
-      samples.push(await cleanStart(context, stages, samples.length > 0));
-      context.sampler.masks.learn(samples.map(({ facts }) => facts));
+      samples.push(await cleanStart(context, stages, true));
+      learnMasks();
     }
-    await relearn();
-    const calls = samples[0]!.ends.flatMap(({ trace }) => trace);
+    learnMasks();
+    const calls = samples[0].ends.flatMap(({ trace }) => trace);
     if (await hasWrites(context, calls, this.noun)) await relearn();
     return { stages, samples, relearn, hasWaitedInVain: false };
   },
   plan({ stages = [], samples = [] }) {
-    const kills = stages.flatMap((_, place) =>
+    const kills = stages.flatMap((stage, place) =>
       commonTo(samples.map(({ ends }) => ends[place]!.trace))
         .filter(({ isDurable }) => isDurable)
-        .map((point, at, all): Kill => ({ place, point, next: all[at + 1] })),
+        .map((point, at, all): Kill => ({ stage, place, point, next: all[at + 1] })),
     );
     const chosen = chosenOf(kills);
     const quota = { of: 'durable calls of the start', most: chosen.length, why: WHOLE_START };
     return kills.map((kill) => ({
-      call: nameOfCall({ ...kill.point, caller: stages[kill.place]!.name }),
+      call: nameOfCall({ ...kill.point, caller: kill.stage.name }),
       fault: 'killed',
       ...kill,
       ...priorityOf(chosen.includes(kill) ? 0 : 1, quota),
@@ -82,6 +84,7 @@ function chosenOf(kills: readonly Kill[]): readonly Kill[] {
 
 /** @param restarts each process starts twice, so that the masks learn the rows that every start adds */
 async function cleanStart(context: Starting, stages: readonly Stage[], restarts: boolean): Promise<Sample> {
+  context.run.onCase('a start without a fault', 0, 0);
   await firstStartOf(context.run.cluster).reset();
   const ends = await runAll(context, stages);
   for (const stage of stages.filter(({ isCommand }) => restarts && !isCommand)) {
@@ -91,9 +94,9 @@ async function cleanStart(context: Starting, stages: readonly Stage[], restarts:
   return { ends, facts: await stateOf(context) };
 }
 
-async function killAt(context: Starting, starts: Starts, { place, point, next }: Kill): Promise<Attempt | null> {
+async function killAt(context: Starting, starts: Starts, kill: Kill): Promise<Attempt | null> {
   const { stages, samples } = starts;
-  const stage = stages[place]!;
+  const { stage, place, point, next } = kill;
   await firstStartOf(context.run.cluster).reset();
   await runAll(context, stages.slice(0, place));
   const killed = await runStage(context, stage, { point });
@@ -101,10 +104,10 @@ async function killAt(context: Starting, starts: Starts, { place, point, next }:
 
   // A command that has done all its work may be one that runs only once, such as the making of a test user.
   const hasFinished = stage.isCommand && next === undefined;
-  const again = await runAgain(context, starts, place, hasFinished);
+  const again = await runAgain(context, starts, kill, hasFinished);
   const rule = hasFinished ? 'single-use-command' : 'broken-start';
   const disturbed = { rule, subject: stage.name, error: again.error } as const;
-  const violations = await judgeStart(context, disturbed, stages.slice(place + 1), samples[0]!.facts);
+  const violations = await judgeStart(context, disturbed, stages.slice(place + 1), samples[0].facts);
   const steps: readonly CaseStep[] = [
     ...callSteps(killed.trace, () => 0),
     { lane: 0, kind: 'fault', text: `${stage.name} died` },
@@ -114,13 +117,18 @@ async function killAt(context: Starting, starts: Starts, { place, point, next }:
   return { event, violations, steps, lanes: ['the first attempt', 'the second attempt'] };
 }
 
-async function runAgain(context: Starting, starts: Starts, place: number, isLastTry: boolean): Promise<StageEnd> {
-  const { stages, samples } = starts;
+async function runAgain(
+  context: Starting,
+  starts: Starts,
+  { stage, place }: Kill,
+  isLastTry: boolean,
+): Promise<StageEnd> {
+  const { samples } = starts;
   const { recorder, requester, waits } = context;
   const withinMs =
     requester.withinMs + requester.timeoutMs + 3 * Math.max(...samples.map(({ ends }) => ends[place]!.tookMs));
   for (const endMs = recorder.nowMs + requester.withinMs; ; ) {
-    const end = await runStage(context, stages[place]!, { withinMs });
+    const end = await runStage(context, stage, { withinMs });
     if (end.error === undefined || isLastTry) return end;
     starts.hasWaitedInVain ||= recorder.nowMs > endMs;
     if (starts.hasWaitedInVain) return end;

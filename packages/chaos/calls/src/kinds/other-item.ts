@@ -49,10 +49,10 @@ export const otherItem: Kind<AtCall<{ items: number }>, Known> = {
         isEquivalent: place > 1 && place < points.length - 1,
       }));
     }),
-  caseOf: ({ point, items }, context, { twoItems }) => ({
-    requests: [twoItems[items]!],
-    attempt: context.verifier.checked(() => race(context, twoItems[items]!, point), false),
-  }),
+  caseOf({ point, items: place }, context, { twoItems }) {
+    const items = twoItems[place]!;
+    return { requests: [items], attempt: context.verifier.checked(() => race(context, items, point), false) };
+  },
 };
 
 async function race(context: Context, { name, subject, fresh }: TwoItems, point: Call): Promise<Attempt | null> {
@@ -75,9 +75,11 @@ async function race(context: Context, { name, subject, fresh }: TwoItems, point:
   await (held === read ? recorder.rest(0) : requester.rest([raced[0]]));
   const steps = await script.calls(0).response(0, raced[0]).response(1, raced[1]).steps;
   // The verifier looks for the values of other items. This also covers items without one.
-  const alone = [await read(), await readOther()];
+  const alone = [await read(), await readOther()] as const;
   const areServed = held === read && [...raced, ...alone].every(({ outcome }) => outcome === 'accepted');
-  const swapped = areServed ? [0, 1].flatMap((lane) => swappedIn(raced[lane]!, alone[lane]!, alone[1 - lane]!)) : [];
+  const swapped = areServed
+    ? [...swappedIn(raced[0], alone[0], alone[1]), ...swappedIn(raced[1], alone[1], alone[0])]
+    : [];
   // A clock or a count of views moves on.
   const again = swapped.length > 0 ? [await read(), await readOther()] : [];
   const isSteady = (path: string): boolean =>

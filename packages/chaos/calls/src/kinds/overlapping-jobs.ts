@@ -85,13 +85,13 @@ async function overlap(context: Context, point: Call, withinMs: number) {
   const script = new Script(context, execution.words).request(0, reply).calls(0).response(0, reply);
   const heldAt = recorder.trace.length;
   const heldMs = recorder.nowMs;
-  const { from } = recorder.trapped!;
+  const { from, startNs } = recorder.trapped!;
   const work = keyOf(firstWorkOf(profile) ?? point);
   function again(): number | undefined {
     const second = [...recorder.trace.slice(heldAt), ...recorder.pending].find((call) => keyOf(call) === work);
     // The calls of a timer that works in every tick are in no trace.
     const atMs = profile.jobs.length === 0 ? recorder.background.lastMsOf(point) : (second?.startNs ?? 0) / 1e6;
-    return atMs > recorder.trapped!.startNs / 1e6 ? atMs : undefined;
+    return atMs > startNs / 1e6 ? atMs : undefined;
   }
   const queue = profile.callsOfJobs.find(({ isBlocking, dependency }) => isBlocking && dependency !== point.dependency);
   if (queue !== undefined) {

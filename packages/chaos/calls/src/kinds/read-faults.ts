@@ -73,12 +73,15 @@ export const readFaults: Kind<AtCall<{ fault: CallFault }>, ReadModel> = {
         },
       }));
   },
-  caseOf: ({ point, fault }, context, { read, ofRead }) => ({
-    requests: [caseRequest(context, ofRead!.scenario, read)],
-    attempt: context.verifier.checked(() => faultRead(context, ofRead!, point, fault), true),
-    relearn: ofRead!.extend,
-    recheck: () => context.sampler.extend(context.plain, 1),
-  }),
+  caseOf({ point, fault }, context, { read, ofRead }) {
+    if (ofRead === undefined) throw new TypeError('a subject without a read has no such case');
+    return {
+      requests: [caseRequest(context, ofRead.scenario, read)],
+      attempt: context.verifier.checked(() => faultRead(context, ofRead, point, fault), true),
+      relearn: ofRead.extend,
+      recheck: () => context.sampler.extend(context.plain, 1),
+    };
+  },
 };
 
 async function faultRead(

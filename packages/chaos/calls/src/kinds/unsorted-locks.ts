@@ -4,13 +4,14 @@ import { callSteps, requestStep, responseStep } from '../cases/steps.ts';
 import { callsOf, firstSampleOf } from '../instruments/harness/sampler.ts';
 import type { ForeignKey } from '../instruments/state/stores.ts';
 import { type Call, countOf, isAmong, isSameTable, keyOf } from '../instruments/trace/call.ts';
-import { firstLocksIn, tableLockedBy, transactionsIn } from '../instruments/trace/locks.ts';
+import { firstLocksIn, transactionsIn } from '../instruments/trace/locks.ts';
 import { requestOf } from './attempts/request.ts';
 import type { Kind } from './kind.ts';
 
 /** A statement that locks one row after another, in the order of the rows of `source` that refer to them. */
 export interface Loop {
   readonly lock: Call;
+  readonly table: string;
   readonly source: string;
 }
 
@@ -24,13 +25,13 @@ export const unsortedLocks: Kind<CaseSpec & { readonly loop: Loop }, { loops: re
   needs: [],
   async learn({ plain, stores }) {
     const changed = firstSampleOf(plain).facts.filter(({ kind }) => kind === 'changed');
-    const hasSeveralRows = ({ lock }: Loop): boolean =>
-      changed.filter(({ subject }) => isSameTable(subject, tableLockedBy(lock)!)).length > 1;
+    const hasSeveralRows = ({ table }: Loop): boolean =>
+      changed.filter(({ subject }) => isSameTable(subject, table)).length > 1;
     return { loops: unsortedLoopsIn(callsOf(plain), stores.foreignKeys).filter(hasSeveralRows) };
   },
   plan: ({ loops = [] }) =>
     loops.map((loop) => ({ call: nameOfCall(loop.lock), fault: 'order of locks', rank: 3, loop })),
-  caseOf: ({ loop: { lock, source } }, context) => ({
+  caseOf: ({ loop: { lock, table, source } }, context) => ({
     requests: [requestOf(context)],
     async attempt() {
       const execution = await context.sampler.begin(context.plain.scenario);
@@ -40,7 +41,7 @@ export const unsortedLocks: Kind<CaseSpec & { readonly loop: Loop }, { loops: re
       const { words } = execution;
       return {
         event: `${reply.entry.name} ran alone`,
-        violations: [{ rule: 'unsorted-locks', subject: tableLockedBy(lock)!, lock, source }],
+        violations: [{ rule: 'unsorted-locks', subject: table, lock, source }],
         lanes: [reply.entry.name],
         steps: [
           requestStep(0, reply, words),
@@ -58,8 +59,7 @@ export const unsortedLocks: Kind<CaseSpec & { readonly loop: Loop }, { loops: re
 
 export function unsortedLoopsIn(calls: readonly Call[], foreignKeys: readonly ForeignKey[]): readonly Loop[] {
   return transactionsIn(calls).flatMap((transaction) =>
-    firstLocksIn(transaction).flatMap((lock): Loop | [] => {
-      const table = tableLockedBy(lock)!;
+    firstLocksIn(transaction).flatMap(({ lock, table }): Loop | [] => {
       const reads = calls.slice(0, calls.indexOf(lock)).filter(({ kind, isEmpty }) => kind === 'read' && !isEmpty);
       const keys = foreignKeys.filter((key) => isSameTable(key.target, table) && !isSameTable(key.table, table));
       const lists = keys.flatMap((key) =>
@@ -72,8 +72,9 @@ export function unsortedLoopsIn(calls: readonly Call[], foreignKeys: readonly Fo
           (isSameTable(owner, table) && column === key.targetColumn.toLowerCase())
         );
       });
-      return countOf(lock, transaction) > 1 && lists.length > 0 && !isSorted
-        ? { lock, source: lists[0]!.key.table }
+      const [list] = lists;
+      return countOf(lock, transaction) > 1 && list !== undefined && !isSorted
+        ? { lock, table, source: list.key.table }
         : [];
     }),
   );

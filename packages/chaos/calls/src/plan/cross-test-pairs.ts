@@ -1,6 +1,6 @@
 import { type Access, accessOfReplay } from './conflicts/access.ts';
 import { ACROSS_TESTS, type Conflict, conflictOf, isLikely, ranked } from './conflicts/conflict.ts';
-import type { Exchange, Write } from './model/exchange.ts';
+import { type Exchange, footprintIn, type Write } from './model/exchange.ts';
 import { canBorrow } from './model/invocation.ts';
 import { loginOf } from './model/values.ts';
 import type { Observed } from './observed.ts';
@@ -98,8 +98,8 @@ const mayBorrow = ({ sample: owner }: Path, { sample: other }: Path): boolean =>
 
 /** The number of tables that the other entry names, and in which the owner has no row. A login counts too. */
 function countMissing({ sample: owner }: Path, { sample: other }: Path): number {
-  const tables = owner.footprint?.rows.map(({ table }) => table) ?? [];
-  const { namings = [] } = other.footprint ?? {};
+  const tables = footprintIn(owner).rows.map(({ table }) => table);
+  const { namings } = footprintIn(other);
   const hasLogin = ({ invocation }: Exchange): boolean => Object.keys(loginOf(invocation)).length > 0;
   const lacksLogin = hasLogin(other) && !hasLogin(owner) && !namings.some(({ value }) => value.part === 'header');
   const needed = namings.filter(({ value }) => value.part !== 'header' || !hasLogin(owner));

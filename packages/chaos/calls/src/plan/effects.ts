@@ -120,12 +120,12 @@ export const isTime = (text: string): boolean =>
 
 /** The cells of a row that differ, as texts. `step` is NaN unless a cell holds a quantity. */
 export function changedCells(change: Change) {
-  if (!isUpdate(change)) return [];
-  const [before, after] = [change.before!, change.after!].map(
-    (row) => (row.startsWith('{') && jsonIn(row)) || { value: row },
-  );
+  if (change.before === undefined || change.after === undefined) return [];
+  const cellsOf = (row: string) => (row.startsWith('{') && jsonIn(row)) || { value: row };
+  const before = cellsOf(change.before);
+  const after = cellsOf(change.after);
   return Object.keys({ ...before, ...after }).flatMap((column) => {
-    const [old = '', now = ''] = [before![column], after![column]].map((cell) =>
+    const [old = '', now = ''] = [before[column], after[column]].map((cell) =>
       typeof cell === 'string' ? cell : JSON.stringify(cell ?? undefined),
     );
     if (old === now) return [];

@@ -35,6 +35,6 @@ export function planOf(observed: Observed, filter: Filter): Plan {
   const others = observed.untestable.map(({ title, planned, isSkipped, untestedReason }): PlanRow => {
     return { title, planned, cause: filter.causeFor(title, planned.endpoint.name, isSkipped), untestedReason };
   });
-  const paths = ofPaths.flatMap(({ cause, path }) => (cause === 'cut-short' ? path! : []));
+  const paths = ofPaths.flatMap(({ cause, path }) => (cause === 'cut-short' && path ? path : []));
   return { rows: [...others, ...ofPaths], paths, ...partnersIn(observed, paths, filter) };
 }

@@ -1,4 +1,4 @@
-import { type CaseResult, type CaseSelection, groupsOf } from '@qflow/core';
+import { type CaseResult, type CaseSelection, groupsOf, type NonEmpty } from '@qflow/core';
 import type { CaseSpec } from '../cases/case.ts';
 import { identitiesOf } from '../cases/case-id.ts';
 import type { CaseLog } from '../instruments/harness/case-log.ts';
@@ -74,8 +74,8 @@ export class Planner {
     return named.filter(({ spec }) => spec.isAlways || chosen.includes(spec));
   }
 
-  #withinQuota(specs: readonly CaseSpec[]): readonly CaseSpec[] {
-    const { of = '', most = specs.length, why, isForRun } = specs[0]!.quota ?? {};
+  #withinQuota(specs: NonEmpty<CaseSpec>): readonly CaseSpec[] {
+    const { of = '', most = specs.length, why, isForRun } = specs[0].quota ?? {};
     const used = this.#used.get(of) ?? 0;
     const chosen = specs.toSorted((one, other) => one.rank - other.rank).slice(0, most - used);
     if (isForRun) this.#used.set(of, used + chosen.length);

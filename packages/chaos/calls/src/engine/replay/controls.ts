@@ -142,7 +142,7 @@ function unrecordedIn(runs: readonly Replay[], { changes }: Write, { instruments
     fact.kind === 'changed' &&
     !fact.expires &&
     !recorded.some(({ subject }) => subject === fact.subject) &&
-    [...fields.keys()].some((path) => /^\d+$/.test(fact.fields.get(path)!.join()));
+    [...fields.keys()].some((path) => /^\d+$/.test(fact.fields.get(path)?.join() ?? ''));
   return new Masks(ignore).linesOf(all.flat()).filter((line) => isUnrecorded(line) && isInMost(all, line));
 }
 

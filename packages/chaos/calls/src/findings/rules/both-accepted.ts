@@ -53,7 +53,8 @@ function diagnose(occurrence: Occurrence<'both-accepted'>, phrases: Phrases): Pa
       cure: 'If a success grants something, such as an admission, put the condition into the write, and respond by the number of rows affected.',
     };
   const fix = fixOfUsedRow(occurrence) ?? fixOfRace(occurrence);
-  if (lost.length > 0) return { title: `${title(phrases)}, and lose a write of ${lost[0]!.subject}`, ...fix };
+  const [write] = lost;
+  if (write !== undefined) return { title: `${title(phrases)}, and lose a write of ${write.subject}`, ...fix };
   const rows = violation.besideNoise === undefined ? wrongRowsIn(occurrence) : [];
   // Only a time may have changed, or a store that is not read. So the data is not known to be wrong.
   if (rows.length === 0)

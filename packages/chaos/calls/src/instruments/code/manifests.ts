@@ -10,10 +10,10 @@ export interface Package {
 }
 
 export function packageOf(file: string): Package | undefined {
-  const [folder, parent, name] =
+  const [folder, parent = '', name = ''] =
     /^(.*\/(?:node_modules|site-packages|dist-packages))\/((?:@[^/]+\/)?[^/]+)/.exec(file) ?? [];
   if (folder === undefined) return undefined;
-  return { name: name!, folder, site: parent!.endsWith('node_modules') ? undefined : parent };
+  return { name, folder, site: parent.endsWith('node_modules') ? undefined : parent };
 }
 
 /** Without peers, which a plugin has. */

@@ -1,4 +1,5 @@
 import type { SourceFrame } from '@qflow/adapters';
+import { getOrInsert } from '../get-or-insert.ts';
 import { npmDependenciesOf, type Package, packageOf, pythonDependenciesIn } from './manifests.ts';
 
 /** These depend on one another, so one of them would pass for the application in a stack that lacks it. */
@@ -45,7 +46,7 @@ export class Packages {
 
   async #dependenciesOf({ name, folder, site }: Package): Promise<readonly string[]> {
     if (site === undefined) return npmDependenciesOf(folder);
-    if (!this.#sites.has(site)) this.#sites.set(site, pythonDependenciesIn(site));
-    return (await this.#sites.get(site)!).get(name) ?? [];
+    const ofSite = await getOrInsert(this.#sites, site, () => pythonDependenciesIn(site));
+    return ofSite.get(name) ?? [];
   }
 }

@@ -1,6 +1,7 @@
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { type FailedCall, type SourceFrame, type StoreProtocol, stacksFileBeside } from '@qflow/adapters';
 import type { Cluster } from '@qflow/core';
+import { firstNodeOf } from '../harness/settings.ts';
 
 /** The codes with which the proxies fail a call. Some drivers report an ended session as a lost connection, in the class 08. */
 const injectedCodes: Readonly<Record<StoreProtocol, readonly string[]>> = {
@@ -12,7 +13,7 @@ const injectedCodes: Readonly<Record<StoreProtocol, readonly string[]>> = {
 
 /** Undefined where the nodes have no folder on this machine. */
 export function stacksFileOf(cluster: Pick<Cluster, 'locate' | 'nodes'>): string | undefined {
-  const data = cluster.locate?.(cluster.nodes[0]!).dataDirectory;
+  const data = cluster.locate?.(firstNodeOf(cluster)).dataDirectory;
   return data === undefined ? undefined : stacksFileBeside(data);
 }
 

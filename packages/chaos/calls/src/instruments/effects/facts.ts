@@ -1,7 +1,7 @@
 import { type CallProtocol, groupsOf } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
 import { KEYLESS, type RowTraits } from '@qflow/protocols/readers';
-import type { Change, ForeignKey } from '../state/stores.ts';
+import { type Change, type ForeignKey, lastRowOf } from '../state/stores.ts';
 import { type Fields, fieldsOf, isEarlier, labelsIn, type Names, spellingsIn, withLabels } from './fields.ts';
 import { firstTimeIn, idToken, stepOfTime, uuidsIn, withoutTimes } from './generated.ts';
 import type { Status } from './status.ts';
@@ -43,8 +43,8 @@ const numberIn = (values: readonly string[] = []): number =>
 
 export const nameOfFact = ({ kind, store, subject }: Fact): string => `${kind} ${store?.service ?? ''} ${subject}`;
 
-const nameOfRow = ({ table, after }: Change, { nameOf }: Names): string =>
-  [table, ...new Set(labelsIn(withLabels(after!, nameOf)).toSorted())].join(' ').replace(/[‹›]/g, '');
+const nameOfRow = (change: Change, { nameOf }: Names): string =>
+  [change.table, ...new Set(labelsIn(withLabels(lastRowOf(change), nameOf)).toSorted())].join(' ').replace(/[‹›]/g, '');
 
 /** Adds the names of the new rows whose key is a UUID. Of several rows with one UUID, that with the shortest key has made it. */
 export function withNewRows({ nameOf, times }: Names, changes: readonly Change[]): Names {
@@ -68,35 +68,37 @@ export function factsOf(
       );
       return [
         key,
-        new Map(added.map((row) => [String(JSON.parse(row.after!)[key.targetColumn]), nameOfRow(row, names)])),
+        new Map(added.map((row) => [String(JSON.parse(lastRowOf(row))[key.targetColumn]), nameOfRow(row, names)])),
       ];
     }),
   );
   /** A number that refers to a new row gets the name of that row. */
   function written(service: string, table: string, row: string): Fields {
     const fields = new Map(fieldsOf(row, names));
-    for (const key of foreignKeys.filter((one) => one.service === service && one.table === table)) {
+    for (const [key, ofKey] of parents) {
+      if (key.service !== service || key.table !== table) continue;
       const id = fields.get(key.column)?.join() ?? '';
-      const parent = parents.get(key)!.get(id);
+      const parent = ofKey.get(id);
       if (parent !== undefined) fields.set(key.column, [idToken(id, parent)]);
     }
     return fields;
   }
   return withKeylessUpdates(changes).flatMap(({ service, protocol, table, key, before, after, ...traits }): Fact[] => {
+    const last = lastRowOf({ before, after });
     // A late job of an earlier case is not the doing of this one.
-    if ((before === undefined || after === undefined) && isEarlier(before ?? after!, nameOf)) return [];
+    if ((before === undefined || after === undefined) && isEarlier(last, nameOf)) return [];
     const row = names.isRewound && before !== undefined && !key.startsWith(KEYLESS) ? key : '';
     const base = {
       store: { service, protocol },
       subject: table,
       row,
       ...traits,
-      spellings: traitsOf(protocol).hasTransactions ? spellingsIn(after ?? before!) : undefined,
+      spellings: traitsOf(protocol).hasTransactions ? spellingsIn(last) : undefined,
       ...(after !== undefined && { times: newTimesOf(before, after, names) }),
     };
     if (before === undefined) {
       const newKey = key.startsWith(KEYLESS) || uuidsIn(key).length > 0 ? '' : withLabels(key, nameOf);
-      return [{ kind: 'added', owner: '', newKey, fields: written(service, table, after!), ...base }];
+      return [{ kind: 'added', owner: '', newKey, fields: written(service, table, last), ...base }];
     }
     const old = fieldsOf(before, names);
     const owner = [...new Set(labelsIn([...old.values()].join()))].sort().join(' ');
@@ -111,9 +113,10 @@ export function factsOf(
 function newTimesOf(before: string | undefined, after: string, { nameOf }: Names): NonNullable<Fact['times']> {
   let times: ReadonlyMap<string, readonly number[]> | undefined;
   function read() {
-    const [old, now] = [before, after].map((row) => fieldsOf(row, { nameOf, times: { nameOf: () => '' } }));
-    return [...now!].map(([path, values]) => {
-      const kept = new Set(old!.get(path));
+    const names = { nameOf, times: { nameOf: () => '' } };
+    const old = fieldsOf(before, names);
+    return [...fieldsOf(after, names)].map(([path, values]) => {
+      const kept = new Set(old.get(path));
       return [
         path,
         values
@@ -149,8 +152,8 @@ export function withKeylessUpdates(changes: readonly Change[]): readonly Change[
       .filter(({ before }) => before !== undefined)
       .map((change) => {
         if (change.after !== undefined || came.length === 0) return change;
-        const parts = change.before!.split(',');
-        const likeness = came.map(({ after }) => parts.filter((part) => after!.includes(part)).length);
+        const parts = lastRowOf(change).split(',');
+        const likeness = came.map((row) => parts.filter((part) => lastRowOf(row).includes(part)).length);
         return { ...change, after: came.splice(likeness.indexOf(Math.max(...likeness)), 1)[0]!.after };
       });
     return [...went, ...came];
@@ -176,7 +179,8 @@ export function sharedBy(facts: readonly Fact[]): Fields {
 
 export function sharedFactsOf(facts: readonly Fact[]): readonly Fact[] {
   const written = facts.filter(
-    ({ kind, store, expires }) => kind !== 'removed' && !expires && traitsOf(store!.protocol).effect === 'stores',
+    ({ kind, store, expires }) =>
+      kind !== 'removed' && !expires && store !== undefined && traitsOf(store.protocol).effect === 'stores',
   );
   return groupsOf(written, nameOfFact).map((rows) => ({
     ...rows[0],

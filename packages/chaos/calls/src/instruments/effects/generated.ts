@@ -45,10 +45,8 @@ export const uuidsIn = (text: string): readonly string[] => (text.match(new RegE
 
 /** A time without a zone counts as UTC. */
 function msOfDate(text: string): number {
-  const [, local, zone = 'Z'] = /^(.{10}(?:.[\d:.]+)?) ?(.+)?$/.exec(text)!;
-  return Date.parse(
-    local!.length === 10 ? local! : `${local!.replace(' ', 'T')}${zone}${zone.length === 3 ? ':00' : ''}`,
-  );
+  const [, local = '', zone = 'Z'] = /^(.{10}(?:.[\d:.]+)?) ?(.+)?$/.exec(text)!;
+  return Date.parse(local.length === 10 ? local : `${local.replace(' ', 'T')}${zone}${zone.length === 3 ? ':00' : ''}`);
 }
 
 const msOfNumber = (digits: string): number | undefined =>

@@ -1,5 +1,6 @@
 import type { Json } from '@qflow/checkers';
 import { type CaseRun, caseEvents, type LeftOut, serversOf } from '@qflow/core';
+import { firstNodeOf } from './settings.ts';
 
 export const NO_TIME = 'the time was over';
 
@@ -23,7 +24,7 @@ export class CaseLog {
 
   record(event: string, value: object): void {
     const { history, cluster } = this.#run;
-    const { name: node } = serversOf(cluster)[0] ?? cluster.nodes[0]!;
+    const { name: node } = serversOf(cluster)[0] ?? firstNodeOf(cluster);
     history.nodeEvent({ node, event, value: value as Json, honest: true, time: cluster.clock.nowNs() });
   }
 

@@ -1,6 +1,7 @@
 import type { CaseRun } from '@qflow/core';
 import { type Explained, explainMiss, type Outside } from '@qflow/outside';
 import { type Application, explainUnnamed, recordWarnings, unnamedIn, warningsOf, whyUnguarded } from '@qflow/systems';
+import { firstNodeOf } from './settings.ts';
 
 const SCAN = { everyMs: 50, share: 0.05 };
 
@@ -74,7 +75,7 @@ export class OutsideCalls {
 
   /** The tests dial these addresses without any case, as a thread may do at any time. @param addresses each as `host:port` */
   expect(addresses: Iterable<string>): void {
-    for (const address of addresses) this.#usual.add(`${this.#run.cluster.nodes[0]!.name} ${address}`);
+    for (const address of addresses) this.#usual.add(`${firstNodeOf(this.#run.cluster).name} ${address}`);
   }
 
   /** Before a rewind or a new item. The result tells the first call since then that had no proper answer. */

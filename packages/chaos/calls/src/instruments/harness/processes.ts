@@ -43,7 +43,7 @@ export class Processes {
 
   /** Starts the node again after `meanwhile`. */
   async kill(name: string, meanwhile?: () => Promise<unknown>): Promise<void> {
-    if (this.#isInTest(name)) return void (await this.#resetServer!().then(meanwhile));
+    if (this.#isInTest(name)) return void (await this.#resetServer?.().then(meanwhile));
     const { cluster, healing, signal } = this.#run;
     const node = cluster.nodes.find((one) => one.name === name)!;
     const fromMs = cluster.clock.nowNs() / 1e6;
@@ -97,7 +97,7 @@ export class Processes {
     const exits = this.#run.exits().slice(this.#revived);
     this.#revived += exits.length;
     for (const { event } of exits)
-      if (this.#isInTest(event.node)) await this.#resetServer!();
+      if (this.#isInTest(event.node)) await this.#resetServer?.();
       else
         await this.#waits.during('start', () => this.#run.cluster.undo({ undo: 'processes.start', node: event.node }));
   }

@@ -35,12 +35,13 @@ export async function learnQuickJobs(
   const own = profile.calls.filter(({ isOfJob }) => !isOfJob);
   // The first call that has followed the response may precede it next time.
   const detached = inServer.slice(0, 1);
-  while (detached.length <= MOST_CALLS && own.length > 0 && !own.at(-1)!.isOneWay) {
-    if (!(await respondsWithout(recorder, profile, own.at(-1)!, await fresh()))) break;
-    detached.push(own.pop()!);
+  for (const last of own.toReversed()) {
+    if (detached.length > MOST_CALLS || last.isOneWay) break;
+    if (!(await respondsWithout(recorder, profile, last, await fresh()))) break;
+    detached.push(...own.splice(-1));
   }
-  for (const call of own.length === 0 ? [] : detached)
-    note(call, own, own.findLast(({ isDurable }) => isDurable) ?? own.at(-1)!);
+  const cause = own.findLast(({ isDurable }) => isDurable) ?? own.at(-1);
+  if (cause !== undefined) for (const call of detached) note(call, own, cause);
 }
 
 async function respondsWithout(

@@ -1,9 +1,10 @@
 import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { type CaseRun, messageOf, serversOf } from '@qflow/core';
+import { type CaseRun, messageOf } from '@qflow/core';
 import type { Application } from '@qflow/systems';
 import { escapeRegExp } from 'es-toolkit';
 import { parse } from 'yaml';
+import { firstServerOf, trafficSettingsOf } from '../harness/settings.ts';
 import type { HttpRequest } from './message.ts';
 import { replay } from './replay.ts';
 
@@ -39,7 +40,7 @@ export const documentedWrites = (application: Application): readonly string[] =>
   (loaded.get(application) ?? []).map(({ name }) => name).filter((name) => !name.startsWith('GET '));
 
 export async function loadRoutes(run: CaseRun, application: Application): Promise<void> {
-  const { openapi } = application.requests.traffic!;
+  const { openapi } = trafficSettingsOf(application);
   if (openapi === undefined) return;
   try {
     loaded.set(application, routesIn(await documentAt(openapi, run, application)));
@@ -56,7 +57,7 @@ async function documentAt(source: string, run: CaseRun, application: Application
     return readFileSync(path, 'utf8');
   }
   const request = { method: 'GET', url: source.slice('{url}'.length), headers: {}, body: Buffer.alloc(0) };
-  const response = await replay(run, application, serversOf(run.cluster)[0]!, request, DOCUMENT_WITHIN_MS);
+  const response = await replay(run, application, firstServerOf(run.cluster), request, DOCUMENT_WITHIN_MS);
   if (typeof response === 'string') throw new Error('the server does not respond');
   if (response.status !== 200) throw new Error(`the server responds with ${response.status}`);
   return response.body.toString();

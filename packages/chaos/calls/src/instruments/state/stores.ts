@@ -20,6 +20,9 @@ export interface Change extends RowChange {
   readonly protocol: CallProtocol;
 }
 
+/** The row after its change, or else the removed row. Each change has one of the two. */
+export const lastRowOf = ({ before, after }: Pick<Change, 'before' | 'after'>): string => after ?? before!;
+
 export type ForeignKey = Reference & { readonly service: string };
 
 export interface Table {

@@ -1,4 +1,4 @@
-import { isNonEmpty } from '@qflow/core';
+import { groupsOf, isNonEmpty } from '@qflow/core';
 import { type Call, hasData, isSameTable, keyOf, mayTakeBacklog } from './call.ts';
 import { SharedCalls } from './shared-calls.ts';
 import { longestGapMs, sees, type Timer, timersIn } from './timers.ts';
@@ -32,14 +32,13 @@ export class Background {
 
   /** @param all the calls of a time without requests, the open ones too */
   learn(repeated: readonly Call[], all: readonly Call[], nowMs: number): void {
-    for (const key of new Set(repeated.map(keyOf))) {
-      const same = repeated.filter((one) => keyOf(one) === key);
+    for (const same of groupsOf(repeated, keyOf)) {
       this.shared.watch(same);
       const empty = same.filter(({ isEmpty }) => isEmpty);
-      for (const point of empty.length > 0 || mayTakeBacklog(same[0]!) ? empty : same) {
+      for (const point of empty.length > 0 || mayTakeBacklog(same[0]) ? empty : same) {
         this.#noise.add(noiseOf(point));
         for (const table of point.isDurable ? point.writes : []) this.#writes.add(table);
-        this.#periodsMs.set(key, longestGapMs(same));
+        this.#periodsMs.set(keyOf(point), longestGapMs(same));
       }
     }
     const usual = repeated.filter((point) => this.#noise.has(noiseOf(point)));

@@ -40,7 +40,7 @@ export const commonTo = (traces: readonly (readonly Call[])[]): readonly Call[] 
   (traces.at(-1) ?? []).flatMap((point) => {
     const same = traces.map((trace) => trace.find((other) => isSame(point, other)));
     if (same.includes(undefined)) return [];
-    return !point.isOfJob && same.some((other) => other!.isOfJob) ? { ...point, isOfJob: true } : point;
+    return !point.isOfJob && same.some((other) => other?.isOfJob) ? { ...point, isOfJob: true } : point;
   });
 
 /** A wait for the next job. A broker pushes the messages that need no ack at once, so in an idle time those come from a timer. */

@@ -1,10 +1,11 @@
 import { traitsOf } from '@qflow/protocols';
+import { uniqBy } from 'es-toolkit';
 import { type Call, plainTable } from './call.ts';
 
 /** The table in which a statement locks rows that were there before. */
-export function tableLockedBy({ shape, touches, protocol, isEmpty }: Call): string | undefined {
+export function tableLockedBy({ shape, touches: [table], protocol, isEmpty }: Call): string | undefined {
   const locks = /^(update|delete) | for (no key )?update\b/.test(shape) && traitsOf(protocol).hasTransactions;
-  return locks && !isEmpty && touches.length > 0 ? plainTable(touches[0]!) : undefined;
+  return locks && !isEmpty && table !== undefined ? plainTable(table) : undefined;
 }
 
 /** The calls of each transaction. */
@@ -20,14 +21,17 @@ export function transactionsIn(calls: readonly Call[]): readonly (readonly Call[
 }
 
 /** The first call that locks each table, in their order. */
-export const firstLocksIn = (transaction: readonly Call[]): readonly Call[] =>
-  [...new Set(transaction.flatMap((call) => tableLockedBy(call) ?? []))].map(
-    (table) => transaction.find((call) => tableLockedBy(call) === table)!,
-  );
+export function firstLocksIn(transaction: readonly Call[]) {
+  const locks = transaction.flatMap((lock) => {
+    const table = tableLockedBy(lock);
+    return table === undefined ? [] : { table, lock };
+  });
+  return uniqBy(locks, ({ table }) => table);
+}
 
 /** For each transaction, the tables that it locks, in their order. */
 export const lockOrdersIn = (calls: readonly Call[]): readonly (readonly string[])[] =>
-  transactionsIn(calls).map((one) => firstLocksIn(one).map((call) => tableLockedBy(call)!));
+  transactionsIn(calls).map((one) => firstLocksIn(one).map(({ table }) => table));
 
 /** Whether one order goes on from the lock at this place to a table that another order locks earlier. */
 export const isCrossedAt = (
@@ -45,7 +49,7 @@ export function callsBetweenLocks(own: readonly Call[], other: readonly Call[]):
   const others = lockOrdersIn(other);
   return transactionsIn(own).flatMap((transaction) => {
     const locks = firstLocksIn(transaction);
-    const order = locks.map((call) => tableLockedBy(call)!);
-    return locks.filter((_, place) => isCrossedAt(order, place, others));
+    const order = locks.map(({ table }) => table);
+    return locks.filter((_, place) => isCrossedAt(order, place, others)).map(({ lock }) => lock);
   });
 }

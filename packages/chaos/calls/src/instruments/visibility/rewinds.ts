@@ -1,7 +1,7 @@
 import { areEqual, storedIn } from '../effects/compare.ts';
 import { nameOfFact } from '../effects/facts.ts';
 import type { Execution } from '../harness/execution.ts';
-import { callsOf, type Reference, type Sampler } from '../harness/sampler.ts';
+import { callsOf, type Reference, replyIn, type Sampler, traceIn } from '../harness/sampler.ts';
 import { hasData, isOneOf } from '../trace/call.ts';
 
 /**
@@ -9,14 +9,15 @@ import { hasData, isOneOf } from '../trace/call.ts';
  * `isWhole`: its entries end as usual, and change each table. `isExact`: they also make each call, and leave the same lines.
  */
 export async function repeatAfterRewind(sampler: Sampler, reference: Reference, execution: Execution) {
-  const { order, samples } = reference;
-  const { facts, replies, traces } = await sampler.repeat(reference, execution);
+  const { order } = reference;
+  const sample = await sampler.repeat(reference, execution);
+  const { facts, replies } = sample;
   const usual = sampler.effectOf(reference);
   const isWhole =
-    order.every((lane) => replies[lane]!.outcome === samples[0]!.replies[lane]!.outcome) &&
+    order.every((lane) => replies[lane]?.outcome === replyIn(reference, lane).outcome) &&
     storedIn(usual).every(({ name, fact }) => fact.expires || facts.some((one) => nameOfFact(one) === name));
   const isAlike = (lane: number): boolean =>
-    replies[lane]!.code === samples[0]!.replies[lane]!.code &&
-    callsOf(reference, lane).every((call) => !hasData(call) || isOneOf(call, traces[lane]!));
+    replies[lane]?.code === replyIn(reference, lane).code &&
+    callsOf(reference, lane).every((call) => !hasData(call) || isOneOf(call, traceIn(sample, lane)));
   return { replies, isWhole, isExact: isWhole && order.every(isAlike) && areEqual(usual, sampler.linesOf(facts)) };
 }

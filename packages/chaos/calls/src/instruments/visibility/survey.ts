@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import { isNonEmpty } from '@qflow/core';
 import { whyUndecoded } from '@qflow/protocols';
 import { isRead } from '../effects/compare.ts';
 import type { Scenario } from '../harness/entry.ts';
@@ -46,7 +47,7 @@ export async function survey(
   const plain =
     observed.version === version && filter.withTurns.size === 0 ? first : await sampler.reference(scenario, [0], 3);
   for (const one of unseen) onUnseen(one);
-  if (unseen.length > 0 && !callsOf(plain).some(hasData)) throw new Error(describeUnseen(unseen[0]!));
+  if (isNonEmpty(unseen) && !callsOf(plain).some(hasData)) throw new Error(describeUnseen(unseen[0]));
   return plain;
 }
 

@@ -73,10 +73,11 @@ function hasUnsentReads({ subject: { allReads = [] }, sampler }: Context, { scen
 
 /** As the oracles would have judged with that read among theirs. */
 function failureFrom({ effect, comparedWith }: Violation): Violation {
-  const { after, differences, left } = effect!;
+  if (effect === undefined) throw new TypeError('a read breaks only over an effect');
+  const { after, differences, left } = effect;
   const gravest = (graded: Graded): Mismatch =>
     storedIn(linesIn(graded)).length > 0 ? graded : mismatchOf(allPairsIn(graded));
-  const evidence = { effect: effect!, ...compared(gravest(differences), after === 'race' ? comparedWith : undefined) };
+  const evidence = { effect, ...compared(gravest(differences), after === 'race' ? comparedWith : undefined) };
   if (left !== undefined) return { rule: 'half-done', left: gravest(left).extra, isLeftToJob: false, ...evidence };
   return { rule: after === 'race' ? 'no-serial-order' : 'incomplete', ...evidence };
 }

@@ -35,7 +35,7 @@ function isUsualError(reply: End, lane: number, refused: Call | undefined, { rep
   const isAlike = (call: Call): boolean =>
     isRefusedByStore(call) && call.error === refused?.error && call.touches[0] === refused?.touches[0];
   if (refused !== undefined && replies.some(hasCrashed) && calls.some(isAlike)) return true;
-  return hasCrashed(usual) && usual!.code === reply.code && (refused === undefined || usual!.raised === reply.raised);
+  return hasCrashed(usual) && usual?.code === reply.code && (refused === undefined || usual.raised === reply.raised);
 }
 
 export function judgeStatuses(

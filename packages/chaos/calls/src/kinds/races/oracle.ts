@@ -286,6 +286,7 @@ function judgeBodies(race: Ending, expected: Expected, grader: Grader): readonly
   const [nearest] = serial
     .map(({ name, responses }) => compared(compare(responses, race.responses), name))
     .sort((one, other) => distanceOf(one.mismatch) - distanceOf(other.mismatch));
-  if (!serial.every(hasRefused)) return [{ rule: 'response-in-race', ...nearest!, subject }];
-  return [{ rule: 'both-won', ...nearest!, subject, ...judgeSecondSuccess(race, expected, grader) }];
+  if (nearest === undefined) throw new TypeError('a race has no serial order');
+  if (!serial.every(hasRefused)) return [{ rule: 'response-in-race', ...nearest, subject }];
+  return [{ rule: 'both-won', ...nearest, subject, ...judgeSecondSuccess(race, expected, grader) }];
 }

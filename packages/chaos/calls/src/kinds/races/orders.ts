@@ -80,7 +80,7 @@ export async function learnOrders(context: Sampling, pair: Pair): Promise<Orders
       lines: sampler.linesOf(facts),
     }));
   function runsToRelearn({ order, samples }: Reference): number {
-    if (!isRepeatable || samples[0]!.lacksReads) return 2;
+    if (!isRepeatable || samples[0]?.lacksReads) return 2;
     // A further finding of the pair has the same references as the first.
     return Number(samples.length < (order.length === 2 ? FORK_RUNS.serial : FORK_RUNS.partial));
   }

@@ -1,11 +1,11 @@
 import { isNamedRecord } from '../../instruments/effects/names.ts';
 import { jsonIn } from '../../instruments/http/message.ts';
-import type { Change, ForeignKey } from '../../instruments/state/stores.ts';
+import { type Change, type ForeignKey, lastRowOf } from '../../instruments/state/stores.ts';
 import { type Call, isSameTable, plainTable } from '../../instruments/trace/call.ts';
 import { tableLockedBy } from '../../instruments/trace/locks.ts';
 import type { Traffic } from '../endpoints.ts';
 import { isDeletion } from '../model/endpoint-names.ts';
-import type { Exchange, Write } from '../model/exchange.ts';
+import { type Exchange, footprintIn, type Write } from '../model/exchange.ts';
 import { conditionWordsOf } from '../model/footprint.ts';
 import { isSameRow, type Row } from '../model/rows.ts';
 import { dataChangedBy } from './access.ts';
@@ -83,7 +83,7 @@ const takesAway = (remover: Exchange, parent: Change, child: Change): boolean =>
 
 /** By a declared foreign key, or else by the values of the parent's key. A small number also needs a column that is named after the parent. */
 function isChildOf(child: Change, parent: Change, foreignKeys: readonly ForeignKey[]): boolean {
-  const cells = jsonIn(child.after!) ?? {};
+  const cells = jsonIn(lastRowOf(child)) ?? {};
   const ofParent = jsonIn(parent.before!) ?? {};
   const declared = foreignKeys.filter(({ table, target }) => table === child.table && target === parent.table);
   if (declared.length > 0) return declared.some(({ column, targetColumn }) => cells[column] === ofParent[targetColumn]);
@@ -108,15 +108,14 @@ function isChildOf(child: Change, parent: Change, foreignKeys: readonly ForeignK
 
 /** Whether two replays from one state deal with the same row. */
 export function haveCommonRow(one: Exchange, other: Exchange): boolean {
-  const rowsOf = ({ footprint }: Exchange): readonly Row[] => footprint?.rows ?? [];
-  const isUsedBy = (user: Exchange, row: Row): boolean => rowsOf(user).some((own) => isSameRow(own, row));
+  const isUsedBy = (user: Exchange, row: Row): boolean => footprintIn(user).rows.some((own) => isSameRow(own, row));
   function disturbs(writer: Exchange, reader: Exchange): boolean {
     const tables = dataChangedBy(writer).map(({ table }) => plainTable(table));
-    return (writer.footprint?.written ?? []).some((row) => {
+    return footprintIn(writer).written.some((row) => {
       const calls = reader.calls.filter(({ touches }) => touches.some((table) => plainTable(table) === row.table));
-      const isParent = reader.footprint?.written.some(({ parents }) => parents.some((own) => isSameRow(own, row)));
+      const isParent = footprintIn(reader).written.some(({ parents }) => parents.some((own) => isSameRow(own, row)));
       if (!tables.includes(row.table)) return false;
-      if (!row.isNew && isUsedBy(reader, row)) return calls.length > 0 || isParent === true;
+      if (!row.isNew && isUsedBy(reader, row)) return calls.length > 0 || isParent;
       // The reader may count or list the rows among which this one is.
       const isInScope = row.parents.length === 0 || row.parents.some((parent) => isUsedBy(reader, parent));
       return isInScope && calls.some((call) => call.kind === 'read' && !asksForOneRow(call, reader));
@@ -127,7 +126,7 @@ export function haveCommonRow(one: Exchange, other: Exchange): boolean {
   return (
     disturbs(one, other) ||
     disturbs(other, one) ||
-    rowsOf(one).some((row) => isUsedBy(other, row) && isLockedBy(one, row) && isLockedBy(other, row))
+    footprintIn(one).rows.some((row) => isUsedBy(other, row) && isLockedBy(one, row) && isLockedBy(other, row))
   );
 }
 

@@ -76,6 +76,9 @@ export const verdictOf = ({ status, headers, body }: HttpResponse): Verdict => (
   hasNullPayload: hasNullPayload(jsonIn(body)),
 });
 
+/** Only a write in a test has rows. */
+export const footprintIn = ({ footprint }: Exchange): Footprint => footprint ?? { namings: [], rows: [], written: [] };
+
 export type Write = Exchange & { readonly response: Verdict };
 
 export const isSuccess = (exchange: Exchange): exchange is Write =>

@@ -27,18 +27,18 @@ export function withNewIds(request: HttpRequest, recorded: Ids, replayed: Ids): 
   const renamed = new Map(
     [...recorded]
       .toReversed()
-      .flatMap(([path, old]) => ((replayed.get(path) ?? old) === old ? [] : [[old, replayed.get(path)!] as const])),
+      .map(([path, old]) => [old, replayed.get(path) ?? old] as const)
+      .filter(([old, now]) => now !== old),
   );
   const segments = request.url.split('?')[0]!.split('/');
   // In `/users/1/orders/1` the new row is the last.
   const place = segments.findLastIndex((one) => renamed.has(one));
   const rename = (text: string): string =>
     text.replace(/[\w.-]+/g, (value, at: number) => {
-      if (!renamed.has(value)) return value;
       const isOfIdField = place < 0 && /(id|pk)"? ?[:=] ?"?$/i.test(text.slice(Math.max(0, at - 8), at));
-      return value.length >= UNIQUE_LENGTH || isOfIdField ? renamed.get(value)! : value;
+      return value.length >= UNIQUE_LENGTH || isOfIdField ? (renamed.get(value) ?? value) : value;
     });
-  const path = place < 0 ? segments : segments.with(place, renamed.get(segments[place]!)!);
+  const path = segments.map((segment, at) => (at === place ? (renamed.get(segment) ?? segment) : segment));
   const body = Buffer.from(rename(request.body.toString('latin1')), 'latin1');
   const headers = Object.entries(request.headers).map(([name, value]) => [
     name,

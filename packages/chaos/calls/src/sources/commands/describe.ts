@@ -22,9 +22,7 @@ export async function describeCommands(
     const first = best.entry.name;
     const pairs: PairOutline[] = [
       { ...pairWithItself(best), first, calls: [best.calls, best.calls] },
-      ...partners.map(
-        (one): PairOutline => ({ ...pairWithRequest(one), first, calls: [one.calls, one.moment.next!.calls] }),
-      ),
+      ...partners.map((one): PairOutline => ({ ...pairWithRequest(one), first, calls: [one.calls, one.next.calls] })),
     ];
     const outline = { ...outlineOf(instruments.application, first, best.calls), pairs };
     const forecast = forecastOf(planner, suites, [outline], { requestsMs: best.tookMs }, kindsOfCommands);

@@ -1,4 +1,4 @@
-import { groupsOf } from '@qflow/core';
+import { groupsOf, isNonEmpty } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
 import { whyUnguarded } from '@qflow/systems';
 import { type CommandReply, commandEntry } from '../../engine/entries/command.ts';
@@ -24,11 +24,13 @@ interface Work {
   readonly changes: readonly Change[];
 }
 
+type NextWrite = Work & { readonly title: string; readonly isSkipped: boolean };
+
 /** A state that can be restored. */
 export interface Moment {
   readonly origin: Origin;
   /** The write that has succeeded in it, and has led to the next moment. */
-  readonly next?: Work & { readonly title: string; readonly isSkipped: boolean };
+  readonly next?: NextWrite;
 }
 
 /** One run of a command without a fault. */
@@ -36,6 +38,11 @@ export interface Trial extends Work {
   readonly moment: Moment;
   readonly reply: CommandReply;
   readonly tookMs: number;
+}
+
+/** A trial whose command races with the write that follows its moment. */
+export interface Partner extends Trial {
+  readonly next: NextWrite;
 }
 
 const isSending = ({ protocol }: Change): boolean => traitsOf(protocol).effect === 'sends';
@@ -68,8 +75,8 @@ export async function findWork(instruments: Instruments, command: string, moment
   const trials: Trial[] = [];
   const working: Trial[] = [];
   let open = moments.slice(-1);
-  while (open.length > 0 && trials.length < MOST_STATES[working.length > 0 ? 'usual' : 'withoutWork']) {
-    const { hasWork, ...trial } = await trialAt(instruments, command, open[0]!);
+  while (isNonEmpty(open) && trials.length < MOST_STATES[working.length > 0 ? 'usual' : 'withoutWork']) {
+    const { hasWork, ...trial } = await trialAt(instruments, command, open[0]);
     if (trial.reply.meaning === 'timeout')
       throw new Untested({ cause: 'command-fails', response: trial.reply.response });
     // It may have worked on a database of its own, which no rewind reaches.
@@ -94,27 +101,28 @@ export async function findWork(instruments: Instruments, command: string, moment
 /** In rounds with one write of each path. The others come last, since a view or a job may hide where a write meets a command. */
 function candidatesIn(moments: readonly Moment[], trials: readonly Trial[]): readonly Moment[] {
   const near = moments.filter(({ next }) => next && trials.some((trial) => meet(trial, next)));
-  const rounds = groupsOf(near, ({ next }) => next!.title)
+  const rounds = groupsOf(near, ({ next }) => next?.title)
     .flatMap((same) => same.map((moment, round) => ({ moment, round })))
     .sort((one, other) => one.round - other.round);
   const isIdle = trials.every(({ changes, reply }) => changes.length === 0 && reply.outcome === 'accepted');
   return [
-    moments[0]!,
+    ...moments.slice(0, 1),
     ...rounds.flatMap(({ moment }) => [moments[moments.indexOf(moment) + 1]!, moment]),
     ...(isIdle ? moments : []),
   ];
 }
 
 /** One for each path. A write that changes a row of the command comes before one that only shares a table. */
-function partnersIn(working: readonly Trial[]): readonly Trial[] {
-  const sharesRow = ({ changes, moment }: Trial): boolean =>
-    moment.next!.changes.some(
+function partnersIn(working: readonly Trial[]): readonly Partner[] {
+  const sharesRow = ({ changes, next }: Partner): boolean =>
+    next.changes.some(
       ({ table, key, before }) => before && changes.some((one) => one.table === table && one.key === key),
     );
   const all = working
-    .filter((trial) => trial.moment.next?.isSkipped === false && (sharesRow(trial) || meet(trial, trial.moment.next)))
+    .flatMap((trial) => (trial.moment.next?.isSkipped === false ? { ...trial, next: trial.moment.next } : []))
+    .filter((partner) => sharesRow(partner) || meet(partner, partner.next))
     .sort((one, other) => Number(sharesRow(other)) - Number(sharesRow(one)));
-  return groupsOf(all, ({ moment }) => moment.next!.title).map(([first]) => first);
+  return groupsOf(all, ({ next }) => next.title).map(([first]) => first);
 }
 
 function whyNoWork(trials: readonly Trial[]): Untested {

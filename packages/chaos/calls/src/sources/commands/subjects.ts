@@ -8,7 +8,7 @@ import type { Instruments } from '../../instruments/harness/instruments.ts';
 import { matchesEndpoint } from '../../instruments/http/routes.ts';
 import type { Filter } from '../../plan/filter.ts';
 import { untestedReasonOf } from '../../plan/model/untested.ts';
-import { effectOf, findWork, type Moment, type Trial } from './search.ts';
+import { effectOf, findWork, type Moment, type Partner, type Trial } from './search.ts';
 
 export const isSkipped = ({ application }: Instruments, command: string): boolean =>
   matchesEndpoint(application.requests.traffic?.skip ?? [], titleOfCommand(command));
@@ -20,10 +20,10 @@ export const pairWithItself = ({ entry }: Trial): Pair => ({
   held: [0],
 });
 
-export const pairWithRequest = ({ entry, moment: { next } }: Trial): Pair => ({
-  names: [entry.name, next!.title],
-  origin: next!.entry.origin,
-  entries: [entry, next!.entry],
+export const pairWithRequest = ({ entry, next }: Partner): Pair => ({
+  names: [entry.name, next.title],
+  origin: next.entry.origin,
+  entries: [entry, next.entry],
   held: [0, 1],
   isOptional: true,
 });

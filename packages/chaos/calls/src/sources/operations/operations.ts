@@ -8,7 +8,7 @@ import { itemOrigin, newUse, prepare } from '../../engine/origins/item.ts';
 import { abilitiesOfServer } from '../../engine/source.ts';
 import { alone, type Reply } from '../../instruments/harness/entry.ts';
 import { type Instruments, observing, openStores } from '../../instruments/harness/instruments.ts';
-import { callsOf } from '../../instruments/harness/sampler.ts';
+import { callsOf, replyIn } from '../../instruments/harness/sampler.ts';
 import { trafficOf } from '../../instruments/state/dependencies.ts';
 import { meets } from '../../instruments/trace/timers.ts';
 import { IDLE_STORES_EVENT, idleStoresOf } from '../../instruments/visibility/idle-stores.ts';
@@ -65,10 +65,8 @@ export function subjectOf(
     followUps: () => followUpsAmong(instruments, entry, all),
     readsBeside: () => readsBefore(instruments, entry),
     twoItems: () => twoItemsOf(instruments, entry),
-    read: ({ samples }) =>
-      canSend(useIn(samples[0]!.replies[0]!), 'read') && operation.effect !== 'gone'
-        ? readOf(instruments, entry)
-        : undefined,
+    read: (plain) =>
+      canSend(useIn(replyIn(plain)), 'read') && operation.effect !== 'gone' ? readOf(instruments, entry) : undefined,
     // A timer that meets no operation gets its faults with the first.
     hasTimer: ({ calls }, plain) => entry === all[0] || calls.some((call) => meets(call, callsOf(plain))),
   };
@@ -85,7 +83,7 @@ function twoItemsOf(instruments: Instruments, entry: WrittenOperation): readonly
     const words = requester.newWords();
     const other = (await prepare(instruments, [...prefix, entry], words, [])).at(-1)!;
     let own = (await prepare(instruments, isRead ? [...prefix, entry] : prefix, words)).at(-1);
-    const read = () => send(canSend(own!, 'read') ? own! : other, 'read');
+    const read = () => send(own && canSend(own, 'read') ? own : other, 'read');
     async function write(): Promise<Reply> {
       const reply = await send(newUse(entry, words, 'A', own), 'write');
       own = reply.use;

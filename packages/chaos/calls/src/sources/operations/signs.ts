@@ -4,7 +4,7 @@ import type { Signs } from '../../cases/subject.ts';
 import { useIn } from '../../engine/entries/operation.ts';
 import { prepare } from '../../engine/origins/item.ts';
 import { type Instruments, openStores } from '../../instruments/harness/instruments.ts';
-import type { Change } from '../../instruments/state/stores.ts';
+import { type Change, lastRowOf } from '../../instruments/state/stores.ts';
 import { isSameTable } from '../../instruments/trace/call.ts';
 import { resultOf } from '../../kinds/start/first-use.ts';
 import { readOf, type WrittenOperation } from './entries.ts';
@@ -78,10 +78,10 @@ async function tablesWithOddRow(
 
 /** Two later rows may share a time or a date by chance. */
 function isOdd(rows: readonly (Change | undefined)[]): boolean {
-  if (rows.includes(undefined)) return false;
-  const parsed = rows.map((row) => JSON.parse(row!.after!));
+  if (!rows.every((row) => row !== undefined)) return false;
+  const parsed = rows.map((row) => JSON.parse(lastRowOf(row)));
   return Object.keys({ ...parsed[0], ...parsed[1] }).some((column) => {
-    const [first, second, third] = parsed.map((row) => JSON.stringify(row[column] ?? null));
-    return first !== second && second === third && !/\d{4}|\d:\d/.test(second!);
+    const [first, second = '', third] = parsed.map((row) => JSON.stringify(row[column] ?? null));
+    return first !== second && second === third && !/\d{4}|\d:\d/.test(second);
   });
 }

@@ -24,7 +24,7 @@ export async function reachesIn(
     since.note({ kind: 'request', endpoint: titleOfCommand(command) });
     ofCommands.push({
       endpoint: titleOfCommand(command),
-      uses: work?.partners.map(({ moment }) => moment.next!.entry.name) ?? [],
+      uses: work?.partners.map(({ next }) => next.entry.name) ?? [],
     });
   }
   since.log.pause();

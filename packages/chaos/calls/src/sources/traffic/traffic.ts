@@ -74,7 +74,7 @@ function withPlan<Result>(
   async function plan(recording: Recording): Promise<Result> {
     const moments = await momentsOfTraffic(recording, isPreview ? false : undefined);
     const affected = since && affectedAmong(await reachesIn(recording, moments, since), since.selects);
-    since?.report([...affected!], recording.isWhole);
+    if (affected) since.report([...affected], recording.isWhole);
     const filter = new Filter(selection, instruments.run.selection, affected);
     return use({ recording, moments, filter, plan: planOf(recording, filter) });
   }
@@ -171,14 +171,14 @@ class TrafficSource implements Source {
     const { instruments, known } = this.#recording;
     const { coverage } = this;
     const { run, log, recorder, application } = instruments;
-    const { restarts = true, traffic } = application.requests;
+    const { restarts = true } = application.requests;
     let vain = 0;
     recorder.forgetDurableCalls();
     for (const [path, cause] of this.#remembered) {
       if (this.deadline.isOver && known?.testedPath(path.endpoint.name, path.id))
         this.#schedule.reopen(path.title, 'no-time');
       if (this.deadline.isOver) continue;
-      const mayRestart = restarts && !traffic!.restartOnRewind && vain < MOST_VAIN_RESTARTS;
+      const mayRestart = restarts && !trafficSettingsOf(application).restartOnRewind && vain < MOST_VAIN_RESTARTS;
       const restarted = mayRestart ? await this.deadline.measure('plan', () => this.#afterRestart(path)) : undefined;
       if (mayRestart) vain = restarted === undefined ? vain + 1 : 0;
       if (restarted === undefined && cause !== 'read-differs') continue;

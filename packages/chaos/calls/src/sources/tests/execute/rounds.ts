@@ -1,4 +1,5 @@
 import { availableParallelism } from 'node:os';
+import { isNonEmpty } from '@qflow/core';
 import type { Subject } from '../../../cases/subject.ts';
 import { runSource } from '../../../engine/engine.ts';
 import type { Schedule } from '../../../engine/schedule.ts';
@@ -163,7 +164,7 @@ export class Rounds {
         ? offered.filter(({ own }) => own.has(pausePlan))
         : offered;
       const missed = pausePlan.stops.filter((stop) => !isReached(stop));
-      if (missed.length === 0) {
+      if (!isNonEmpty(missed)) {
         made += 1;
         if (!way.isParallel && way.company !== 'all' && this.#confinement.sandbox === undefined)
           this.useOneWorker('some tests pass alone, and fail beside another worker');
@@ -176,7 +177,7 @@ export class Rounds {
         continue;
       }
       // The pause plan's own first pause may be to blame, so the next one does without it.
-      if (roundWorker.hasPausedBefore(missed[0]!) && work.shorten(pausePlan)) continue;
+      if (roundWorker.hasPausedBefore(missed[0]) && work.shorten(pausePlan)) continue;
       if (!advanced.has(pausePlan.carrier)) {
         const mayRunAll = missed.some(work.isIndispensable);
         advanced.set(pausePlan.carrier, this.#attempts.advance(pausePlan.carrier, shares.length === 1, mayRunAll));

@@ -56,7 +56,7 @@ export class TestWork implements Work {
       explain: explainInTests,
       known: () => this.planned.observed.known,
       msOf: (job) => this.forecastOf(job).ms,
-      isLost: ({ key }) => this.#lost.has(key!),
+      isLost: (exchange) => this.#lost.has(requests.of(exchange).key),
     });
   }
 
@@ -69,7 +69,7 @@ export class TestWork implements Work {
   }
 
   forecastOf(job: Job) {
-    const forks = !this.#requests.at(job.sample.key!)!.mayWriteLate;
+    const forks = !this.#requests.of(job.sample).mayWriteLate;
     const planner = new Planner(offerOfTests(forks));
     return forecastOfJob(
       planner,
@@ -82,7 +82,7 @@ export class TestWork implements Work {
 
   /** The reason why the requests of a path have had no pause plan with cases. */
   whyLost(writes: readonly Exchange[]): UntestedReason | undefined {
-    return writes.map(({ key }) => this.#lost.get(key!)).find(Boolean);
+    return writes.map((write) => this.#lost.get(this.#requests.of(write).key)).find(Boolean);
   }
 
   readonly isSkipped = (endpoint: string): boolean => this.#requests.isSkipped(endpoint);
@@ -127,7 +127,7 @@ export class TestWork implements Work {
     const { replays } = this.#replayLog;
     if (replay.effect !== undefined)
       for (const key of stores.foreignKeys) this.#foreignKeys.set(JSON.stringify(key), key);
-    if (!replays.has(replay.key) || replays.get(replay.key)!.effect !== replay.effect) {
+    if (!replays.has(replay.key) || replays.get(replay.key)?.effect !== replay.effect) {
       replays.set(replay.key, replay);
       this.#planned = undefined;
     }
@@ -152,7 +152,7 @@ export class TestWork implements Work {
       pauses.subjectOf(job, {
         observed,
         hasRaces: this.suites.includes('races') && pass !== 'faults',
-        logins: () => this.#requests.loginsBeside(this.#requests.at(job.sample.key!)!),
+        logins: () => this.#requests.loginsBeside(this.#requests.of(job.sample)),
         isSkipped: this.isSkipped,
         isHabit: ({ effect }) => effect !== undefined && observed.isCommonToReads(effect),
         onBorrowed: ({ key }, hasMet) => schedule.borrowings.set(key, hasMet),
@@ -163,7 +163,7 @@ export class TestWork implements Work {
   #dueJobs(): readonly Job[] {
     const { plan } = this.planned;
     this.schedule.list(plan.rows.filter(({ path }) => path !== undefined));
-    const isReachable = ({ key }: Exchange): boolean => !this.#lost.has(key!) && !this.#disturbing.has(key!);
+    const isReachable = (exchange: Exchange): boolean => this.#isReachable(this.#requests.of(exchange));
     const pairings = plan.pairings.filter(({ alternatives }) => alternatives.some(({ first }) => isReachable(first)));
     this.schedule.progress.unplanned = this.#requests.countUnplanned(this.#replayLog);
     const jobs = this.schedule.due({ ...plan, pairings });
@@ -179,7 +179,7 @@ export class TestWork implements Work {
 
   /** Its pairs start from the checkpoints before their first requests. An earlier webhook is delivered again after it. */
   #stopsOf({ sample, at, pairings, hasOwnCases }: Job): NonEmpty<Observation> {
-    const observationOf = ({ key }: Exchange): Observation => this.#requests.at(key!)!;
+    const observationOf = (exchange: Exchange): Observation => this.#requests.of(exchange);
     const last = observationOf(at);
     const earlier = [...this.#replayLog.replays.values()]
       .map(observationOf)
@@ -188,10 +188,8 @@ export class TestWork implements Work {
       ...pairings.flatMap(({ alternatives }) => alternatives.map(({ first }) => observationOf(first))),
       ...earlier.filter(({ isEvent }) => isEvent && hasOwnCases),
     ];
-    return [
-      last,
-      observationOf(sample),
-      ...others.filter(({ key }) => !this.#lost.has(key) && !this.#disturbing.has(key)),
-    ];
+    return [last, observationOf(sample), ...others.filter(this.#isReachable)];
   }
+
+  readonly #isReachable = ({ key }: Observation): boolean => !this.#lost.has(key) && !this.#disturbing.has(key);
 }

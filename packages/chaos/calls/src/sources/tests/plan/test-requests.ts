@@ -95,6 +95,13 @@ export class TestRequests {
     return this.#byKey.get(key);
   }
 
+  /** The observation that a replay has repeated. */
+  of({ key }: Pick<Exchange, 'key'>): Observation {
+    const observation = key === undefined ? undefined : this.#byKey.get(key);
+    if (observation === undefined) throw new TypeError(`no test has sent the request ${key}`);
+    return observation;
+  }
+
   /** The logins of other requests: first those of its test, then those of its endpoint, and then those that most tests share. */
   loginsBeside({ test, endpoint, login: own }: Observation): readonly LoginOfTest[] {
     const others = this.#observations.filter(
@@ -152,8 +159,8 @@ export class TestRequests {
   observedWith(replayLog: ReplayLog, foreignKeys: readonly ForeignKey[]): ObservedInTests {
     const { skip } = this.#choice;
     const exchanges = [...replayLog.replays.values()]
-      .map((replay) => ({ ...replay, place: this.at(replay.key)!.order }))
-      .sort((one, other) => byName(this.at(one.key)!, this.at(other.key)!));
+      .map((replay) => ({ ...replay, place: this.of(replay).order }))
+      .sort((one, other) => byName(this.of(one), this.of(other)));
     const writingReads = exchanges.filter(({ isRead, effect }) => isRead && effect !== undefined);
     const stamping = new Set<Exchange>(writingReads.filter((one) => this.#usage.onlyStamps(one)));
     const habitual = this.#habitualIn(writingReads.filter((one) => !stamping.has(one)));
@@ -185,7 +192,7 @@ export class TestRequests {
       foreignKeys,
       usage: this.#usage,
       known: this.known,
-      habits: [...new Set([...habitual].map((one) => (one as Replay).effect!))],
+      habits: [...new Set([...habitual].map(effects.of))],
       isCommonToReads: (effect) =>
         new Set(writingReads.flatMap((one) => (one.effect === effect ? one.endpoint : []))).size >= HABIT,
       plannedOf: (path) => this.#plannedOf(path, requests.get(path.endpoint.name)!, replayLog),
@@ -210,9 +217,10 @@ export class TestRequests {
         const { endpoint } = writes[0];
         // Two requests of one path may differ in what a race shows. So the test of the baseline file wins.
         const wanted = this.known?.testedPath(endpoint, id)?.request;
-        const sample = writes.find(({ test }) => digestOf(test!) === wanted) ?? writes[0];
+        const requestOf = (write: Exchange): string => digestOf(this.of(write).test);
+        const sample = writes.find((write) => requestOf(write) === wanted) ?? writes[0];
         const name = nameOfPath(endpoint, id);
-        return { sample, request: digestOf(sample.test!), name, title: name };
+        return { sample, request: requestOf(sample), name, title: name };
       },
     };
   }

@@ -1,5 +1,6 @@
 import { CALL_PATH, HEADERS, WITHOUT_CLIENT } from '@qflow/adapters';
 import { groupsOf } from '@qflow/core';
+import { footprintIn } from '../../../plan/model/exchange.ts';
 import type { Naming } from '../../../plan/model/footprint.ts';
 import { distinctRows, isSameRow, type Row, type Rows } from '../../../plan/model/rows.ts';
 import { loginOf, type Value, valuesIn, withHeaders, withLogin, withValues } from '../../../plan/model/values.ts';
@@ -26,7 +27,9 @@ export function sendableOf({ test, key, route, invocation }: Sendable): Sendable
 
 /** The entry of another test for the rows of this one, in each way that may work. The likeliest comes first. */
 export function borrowed(donor: Replay, own: Replay, rows: Rows): readonly Sendable[] {
-  const written = own.footprint!.written.filter(({ isNew }) => !isNew).map(({ table }) => table);
+  const written = footprintIn(own)
+    .written.filter(({ isNew }) => !isNew)
+    .map(({ table }) => table);
   const near = followingRows(donor, own, rows, () => false);
   const cautious = followingRows(donor, own, rows, (table) => !written.includes(table));
   const first = inTestOf(own, near);
@@ -67,8 +70,8 @@ function inTestOf({ invocation: own }: Replay, sent: Sendable): Sendable {
  * @param keeps whether a value of this table stays, where it names a row here too
  */
 function followingRows(donor: Replay, own: Replay, rows: Rows, keeps: (table: string) => boolean): Sendable {
-  const { namings } = donor.footprint!;
-  const touched = own.footprint!.rows;
+  const { namings, written } = footprintIn(donor);
+  const touched = footprintIn(own).rows;
   const chosen = new Map<string, Row | undefined>();
   function rowFor({ row: { table, key }, column, value }: Naming): Row | undefined {
     const id = `${table} ${key}`;
@@ -88,7 +91,7 @@ function followingRows(donor: Replay, own: Replay, rows: Rows, keeps: (table: st
   }
 
   // The row on which the donor acts gets the first choice.
-  const isWritten = ({ row }: Naming): number => Number(donor.footprint!.written.some((one) => isSameRow(one, row)));
+  const isWritten = ({ row }: Naming): number => Number(written.some((one) => isSameRow(one, row)));
   const texts = new Map(
     namings
       .toSorted((one, other) => isWritten(other) - isWritten(one))

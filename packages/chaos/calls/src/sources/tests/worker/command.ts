@@ -14,6 +14,7 @@ import {
 import type { Cluster, ProgramExit, Sandbox } from '@qflow/core';
 import type { Application } from '@qflow/systems';
 import { stacksFileOf } from '../../../instruments/code/stacks-file.ts';
+import { firstNodeOf, testsOf } from '../../../instruments/harness/settings.ts';
 import { UNBOUNDED_MS } from '../../traffic/recorder/sender.ts';
 import { lastPartOf } from '../named-functions.ts';
 import { prepareStoreVariables } from './store-variables.ts';
@@ -39,11 +40,11 @@ export type Given = Pick<TestSettings, 'only' | 'startedAtMs' | 'isObserving' | 
 
 /** Among the logs of the nodes, so it is masked and kept as they are. */
 const logFileOf = (cluster: Cluster, name: string): string =>
-  join(cluster.locate!(cluster.nodes[0]!).dataDirectory!, '../../logs', name);
+  join(cluster.locate!(firstNodeOf(cluster)).dataDirectory!, '../../logs', name);
 
 /** Runs the commands of `tests` with their adapters, until one fails. */
 export async function runTests(
-  { hosting, services }: Application,
+  application: Application,
   cluster: Cluster,
   stores: OwnStores,
   { chosen, sandbox, closedPorts, ...given }: Given & Pick<TestSettings, 'port' | 'token'>,
@@ -51,12 +52,15 @@ export async function runTests(
 ): Promise<ProgramExit> {
   if (cluster.commands === undefined)
     throw new Error('this run has no directory for results, so it starts no commands');
-  const { directory, env = {}, tests } = hosting;
+  const { hosting } = application;
+  const { directory, env = {} } = hosting;
+  const tests = testsOf(application);
+  const { name: service, calls = [] } = application.services[0]!;
   const shell = process.env as Record<string, string>;
-  const fill = (text: string) => tests!.filled(text, cluster);
+  const fill = (text: string) => tests.filled(text, cluster);
   const own: Record<string, string> = { ...shell, ...(await prepareStoreVariables(stores, directory)) };
   for (const [name, text] of Object.entries(env)) own[name] = fill(text);
-  const others = services[0]!.calls!.filter((name) => !stores.addresses.some((store) => store.name === name));
+  const others = calls.filter((name) => !stores.addresses.some((store) => store.name === name));
   const stacksFile = stacksFileOf(cluster)!;
   const watched = given.isObserving ? hosting.coverage?.watched : undefined;
   const chosenFile = chosen && `${stacksFile}.chosen`;
@@ -65,15 +69,15 @@ export async function runTests(
   const settings = {
     directory,
     stacksFile,
-    coverage: watched && { ...watched, service: services[0]!.name, logFile: new CoverageLog(stacksFile).path },
-    egress: tests!.egressOf(cluster),
+    coverage: watched && { ...watched, service, logFile: new CoverageLog(stacksFile).path },
+    egress: tests.egressOf(cluster),
     tests: {
       ...given,
       isSandboxed: sandbox !== undefined,
       chosenFile,
       stores: stores.addresses,
       servicePorts,
-      namedFunctions: tests!.entries.map(lastPartOf),
+      namedFunctions: tests.entries.map(lastPartOf),
       testCode: TEST_CODE.source,
       queues: QUEUES,
     },
@@ -85,10 +89,10 @@ export async function runTests(
     ...hosting.outsideOf?.(cluster)?.trust.variables(own, directory),
   };
   const options = { withStdout: true, signal, logFile: logFileOf(cluster, given.isObserving ? TESTS_LOG : WORKER_LOG) };
-  const ownPorts = [given.port, ...tests!.portsOf(cluster)];
+  const ownPorts = [given.port, ...tests.portsOf(cluster)];
   const launcher = closedPorts ? denyingPorts(closedPorts.filter((port) => !ownPorts.includes(port))) : [];
   let exit: ProgramExit | undefined;
-  for (const line of tests!.run) {
+  for (const line of tests.run) {
     const [executable = '', ...words] = [...launcher, ...line];
     const ofScripts = prepareScripts(settings, line[0]!, own.PATH);
     const command = { executable, arguments: words, environment: { ...environment, ...ofScripts }, directory };

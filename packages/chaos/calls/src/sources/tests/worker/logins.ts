@@ -5,7 +5,7 @@ import { leavesOf } from '@qflow/systems';
 import { type HttpResponse, jsonIn } from '../../../instruments/http/message.ts';
 import type { Checkpoint } from '../../../instruments/rewind/timeline.ts';
 import { isQuery } from '../../../plan/model/endpoint-names.ts';
-import { isSuccess } from '../../../plan/model/exchange.ts';
+import { footprintIn, isSuccess } from '../../../plan/model/exchange.ts';
 import { type Found, isSameRow, type Rows } from '../../../plan/model/rows.ts';
 import { type LoginOfTest, loginOf, valuesIn, withHeaders, withLogin, withValues } from '../../../plan/model/values.ts';
 import type { Replay } from '../observation.ts';
@@ -82,8 +82,8 @@ export async function* withOtherUsers(
 }
 
 /** A key, a token or a user's id names a row that the entry only refers to. Another row of that table has another owner. */
-function withOtherRows(request: Sendable, { footprint }: Replay, rows: Rows): readonly (readonly LoginCandidate[])[] {
-  const { namings, written } = footprint!;
+function withOtherRows(request: Sendable, own: Replay, rows: Rows): readonly (readonly LoginCandidate[])[] {
+  const { namings, written } = footprintIn(own);
   const isOfUser = ({ row }: Found): boolean =>
     written.some(({ parents }) => parents.some((one) => isSameRow(one, row))) &&
     !written.some((one) => isSameRow(one, row));

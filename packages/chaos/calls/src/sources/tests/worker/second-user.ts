@@ -1,6 +1,7 @@
 import { groupsOf } from '@qflow/core';
 import { haveCommonRow } from '../../../plan/conflicts/rows.ts';
 import { changedCells, isTime } from '../../../plan/effects.ts';
+import { footprintIn } from '../../../plan/model/exchange.ts';
 import type { Invocation } from '../../../plan/model/invocation.ts';
 import { cellsOf } from '../../../plan/model/rows.ts';
 import { loginOf, type Value, valuesIn, withLogin, withValues } from '../../../plan/model/values.ts';
@@ -78,7 +79,7 @@ function mayTellActor(own: Replay): boolean {
 
 /** The request with other texts in its new rows. A text that it cannot do without, such as a kind, stays. */
 async function withFreshValues(request: Sendable, own: Replay, trials: Trials): Promise<Replay | undefined> {
-  const { namings, written } = own.footprint!;
+  const { namings, written } = footprintIn(own);
   const stored = written
     .flatMap(({ isNew, cells }) => (isNew ? Object.values(cells) : []))
     .map((one) => one.toLowerCase());
@@ -131,7 +132,8 @@ function writingOf({ changes, footprint }: Replay): ReadonlyMap<string, string> 
   );
 }
 
-function differencesOf(...both: readonly [Replay, Replay]): readonly string[] {
-  const [one, other] = both.map(writingOf);
-  return [...new Set([...one!.keys(), ...other!.keys()])].filter((name) => one!.get(name) !== other!.get(name));
+function differencesOf(first: Replay, second: Replay): readonly string[] {
+  const one = writingOf(first);
+  const other = writingOf(second);
+  return [...new Set([...one.keys(), ...other.keys()])].filter((name) => one.get(name) !== other.get(name));
 }

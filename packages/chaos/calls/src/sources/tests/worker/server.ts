@@ -5,6 +5,7 @@ import type { Application } from '@qflow/systems';
 import type { CaseLog } from '../../../instruments/harness/case-log.ts';
 import { type Instruments, instrumentsOf, type Sandbox } from '../../../instruments/harness/instruments.ts';
 import type { Exit } from '../../../instruments/harness/processes.ts';
+import { firstNodeOf } from '../../../instruments/harness/settings.ts';
 import { send } from '../../../instruments/http/upstream.ts';
 import { WAITS } from '../../../instruments/trace/waits.ts';
 import { Untested } from '../../../plan/model/untested.ts';
@@ -33,7 +34,7 @@ export class PausedServer implements Sandbox {
 
   constructor(run: CaseRun, application: Application, log?: CaseLog) {
     const { cluster } = run;
-    this.#node = cluster.nodes[0]!.name;
+    this.#node = firstNodeOf(cluster).name;
     const locate: Cluster['locate'] = (node) => ({
       ...cluster.locate!(node),
       ...(node.name === this.#node && { url: `http://127.0.0.1:${this.#pause?.port}` }),
@@ -116,7 +117,7 @@ export class PausedServer implements Sandbox {
     const node = this.#node;
     if (this.#isCutting) return;
     this.lastError = summary;
-    cluster.appendError!(cluster.nodes[0]!, `${stack.slice(-LONGEST_STACK)}\n`);
+    cluster.appendError!(firstNodeOf(cluster), `${stack.slice(-LONGEST_STACK)}\n`);
     if (!isFatal) return;
     history.nodeEvent({ node, event: 'uncaught-error', value: null, honest: true, time: cluster.clock.nowNs() });
     this.#exits.push({

@@ -1,7 +1,7 @@
 import type { Json } from '@qflow/checkers';
-import { type CaseRun, caseEvents, type ProgramExit, serversOf } from '@qflow/core';
+import { type CaseRun, caseEvents, type ProgramExit } from '@qflow/core';
 import type { Application } from '@qflow/systems';
-import { trafficSettingsOf } from '../../../instruments/harness/settings.ts';
+import { firstServerOf, trafficSettingsOf } from '../../../instruments/harness/settings.ts';
 import type { OnRequest } from '../../../instruments/http/message.ts';
 import { upstreamOf } from '../../../instruments/http/replay.ts';
 import { documentedWrites, loadRoutes, matchesEndpoint } from '../../../instruments/http/routes.ts';
@@ -32,7 +32,7 @@ export class TrafficRecorder {
     this.#run = run;
     this.#application = application;
     this.#bounds = { ...BOUNDS, ...bounds };
-    this.#proxy = new RecordingProxy(() => upstreamOf(run, application, serversOf(run.cluster)[0]!));
+    this.#proxy = new RecordingProxy(() => upstreamOf(run, application, firstServerOf(run.cluster)));
     this.#tally = new Tally(application);
   }
 
@@ -132,7 +132,7 @@ export class TrafficRecorder {
 
   #note(event: string, value: Json): void {
     const { history, cluster } = this.#run;
-    history.nodeEvent({ node: serversOf(cluster)[0]!.name, event, value, honest: true, time: cluster.clock.nowNs() });
+    history.nodeEvent({ node: firstServerOf(cluster).name, event, value, honest: true, time: cluster.clock.nowNs() });
   }
 }
 

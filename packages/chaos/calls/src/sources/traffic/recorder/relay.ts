@@ -46,7 +46,8 @@ export class Relay {
       this.#hangUp = hangUp;
       sent.on('response', async (response) => {
         const { method, headers } = this.request;
-        if (this.#isWhole && !isSafeMethod(method) && upstream.origin?.needsRetry(headers, response.statusCode!)) {
+        const { statusCode = 0 } = response;
+        if (this.#isWhole && !isSafeMethod(method) && upstream.origin?.needsRetry(headers, statusCode)) {
           response.on('error', ignore).resume();
           return resolve(this.forward(upstream));
         }
@@ -54,8 +55,8 @@ export class Relay {
         const write = (bytes: Buffer) => client.write(bytes);
         const begin = (): void => {
           if (client.headersSent || client.destroyed) return;
-          if (response.statusCode! < 100) return void client.destroy();
-          client.writeHead(response.statusCode!, this.#headersOf(response, upstream)).flushHeaders();
+          if (statusCode < 100) return void client.destroy();
+          client.writeHead(statusCode, this.#headersOf(response, upstream)).flushHeaders();
           write(reader.bytes);
           response.on('data', write);
         };
