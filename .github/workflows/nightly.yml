@@ -54,7 +54,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
-          # Some parts build an earlier release.
+          # Some parts build another commit, to compare with it or to upgrade from it.
           fetch-depth: 0
           persist-credentials: false
       # npm clones the checkout, which belongs to the runner's user.

@@ -1,6 +1,6 @@
 # Model-labelled failures, by application and finding id. README.md explains the labels.
 
-# `.ci/long test-speed` also judges 0.5.0 by these rows, so they keep the failures that are notes by now.
+# `.ci/long test-speed` also judges its reference commit by these rows, so some belong to findings that this build only notes.
 ihatemoney:
   serial-order-3b0655c0:
     endpoint: POST /api/projects/{project_id}/members

@@ -22,7 +22,7 @@ const quota: Quota = { of: 'held reads', most: 3 };
 type HeldRead = { readonly scenario: Scenario; readonly name: string; readonly calls: readonly Call[] };
 
 /** Holds a read between two queries while a write runs. Its response has to be that of before, or that of after. */
-export const heldReads: Kind<AtCall<{ held: HeldRead }>, { heldReads: readonly HeldRead[] }> = {
+export const heldReads: Kind<AtCall<{ held: number }>, { heldReads: readonly HeldRead[] }> = {
   name: 'held-reads',
   noun: 'races of a read with a write',
   description:
@@ -45,12 +45,11 @@ export const heldReads: Kind<AtCall<{ held: HeldRead }>, { heldReads: readonly H
     return { heldReads: all };
   },
   plan: ({ name, calls: ofWrite, heldReads: all = [] }) =>
-    all.flatMap((held) => {
-      const { calls } = held;
+    all.flatMap(({ name: reader, calls }, held) => {
       const early = queriesOf(calls, [...writtenBy(ofWrite)]).slice(0, -1);
       // The first queries of a framework only check the login.
       return [...early.toReversed(), ...(early.length > 0 ? closingCallIn(calls) : [])].map((point, rank) => ({
-        call: `(${held.name}) ${nameOfCall(point)}`,
+        call: `(${reader}) ${nameOfCall(point)}`,
         fault: `read during ${name}`,
         point,
         held,
@@ -59,8 +58,8 @@ export const heldReads: Kind<AtCall<{ held: HeldRead }>, { heldReads: readonly H
         whenBrief: { quota },
       }));
     }),
-  caseOf({ point, held }, context) {
-    const { scenario, calls } = held;
+  caseOf({ point, held }, context, { heldReads: all }) {
+    const { scenario, calls } = all[held]!;
     return {
       requests: [requestOf(context), caseRequest(context, scenario, calls, 1)],
       attempt: context.verifier.checked(() => race(context, scenario, point), false),

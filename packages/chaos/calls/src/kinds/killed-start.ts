@@ -25,8 +25,6 @@ interface Starts {
 }
 
 interface Kill {
-  readonly stage: Stage;
-  /** Of that stage. */
   readonly place: number;
   readonly point: Call;
   /** The next durable call of its stage. */
@@ -54,15 +52,15 @@ export const killedStart: Kind<AtCall<Kill>, Starts, Starting> = {
     return { stages, samples, relearn, hasWaitedInVain: false };
   },
   plan({ stages = [], samples = [] }) {
-    const kills = stages.flatMap((stage, place) =>
+    const kills = stages.flatMap((_, place) =>
       commonTo(samples.map(({ ends }) => ends[place]!.trace))
         .filter(({ isDurable }) => isDurable)
-        .map((point, at, all): Kill => ({ stage, place, point, next: all[at + 1] })),
+        .map((point, at, all): Kill => ({ place, point, next: all[at + 1] })),
     );
     const chosen = chosenOf(kills);
     const quota = { of: 'durable calls of the start', most: chosen.length, why: WHOLE_START };
     return kills.map((kill) => ({
-      call: nameOfCall({ ...kill.point, caller: kill.stage.name }),
+      call: nameOfCall({ ...kill.point, caller: stages[kill.place]!.name }),
       fault: 'killed',
       ...kill,
       ...priorityOf(chosen.includes(kill) ? 0 : 1, quota),
@@ -94,9 +92,9 @@ async function cleanStart(context: Starting, stages: readonly Stage[], restarts:
   return { ends, facts: await stateOf(context) };
 }
 
-async function killAt(context: Starting, starts: Starts, kill: Kill): Promise<Attempt | null> {
+async function killAt(context: Starting, starts: Starts, { place, point, next }: Kill): Promise<Attempt | null> {
   const { stages, samples } = starts;
-  const { stage, place, point, next } = kill;
+  const stage = stages[place]!;
   await firstStartOf(context.run.cluster).reset();
   await runAll(context, stages.slice(0, place));
   const killed = await runStage(context, stage, { point });
@@ -104,7 +102,7 @@ async function killAt(context: Starting, starts: Starts, kill: Kill): Promise<At
 
   // A command that has done all its work may be one that runs only once, such as the making of a test user.
   const hasFinished = stage.isCommand && next === undefined;
-  const again = await runAgain(context, starts, kill, hasFinished);
+  const again = await runAgain(context, starts, place, hasFinished);
   const rule = hasFinished ? 'single-use-command' : 'broken-start';
   const disturbed = { rule, subject: stage.name, error: again.error } as const;
   const violations = await judgeStart(context, disturbed, stages.slice(place + 1), samples[0].facts);
@@ -117,18 +115,13 @@ async function killAt(context: Starting, starts: Starts, kill: Kill): Promise<At
   return { event, violations, steps, lanes: ['the first attempt', 'the second attempt'] };
 }
 
-async function runAgain(
-  context: Starting,
-  starts: Starts,
-  { stage, place }: Kill,
-  isLastTry: boolean,
-): Promise<StageEnd> {
-  const { samples } = starts;
+async function runAgain(context: Starting, starts: Starts, place: number, isLastTry: boolean): Promise<StageEnd> {
+  const { stages, samples } = starts;
   const { recorder, requester, waits } = context;
   const withinMs =
     requester.withinMs + requester.timeoutMs + 3 * Math.max(...samples.map(({ ends }) => ends[place]!.tookMs));
   for (const endMs = recorder.nowMs + requester.withinMs; ; ) {
-    const end = await runStage(context, stage, { withinMs });
+    const end = await runStage(context, stages[place]!, { withinMs });
     if (end.error === undefined || isLastTry) return end;
     starts.hasWaitedInVain ||= recorder.nowMs > endMs;
     if (starts.hasWaitedInVain) return end;
