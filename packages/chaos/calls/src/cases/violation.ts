@@ -1,4 +1,5 @@
-import { groupsOf } from '@qflow/core';
+import type { NodeEvent } from '@qflow/checkers';
+import { groupsOf, type TracedCall } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
 import {
   factOf,
@@ -12,7 +13,9 @@ import {
 } from '../instruments/effects/compare.ts';
 import type { Fact } from '../instruments/effects/facts.ts';
 import { allPairsIn, type Excuse, type Graded, isQueried } from '../instruments/effects/grader.ts';
+import type { Line } from '../instruments/effects/masks.ts';
 import { isError } from '../instruments/effects/status.ts';
+import type { Call } from '../instruments/trace/call.ts';
 
 /** The difference of a case from the nearest sound outcome. */
 export interface Compared {
@@ -47,9 +50,98 @@ export interface Effect {
 export type SecondSuccess = { isDataRight: boolean; isHarmless: boolean; lost: readonly Fact[] };
 export type JobState = readonly [field: string, state: string];
 
-/** The evidence of each rule, by its name. A status is only quoted, and 0 is a broken connection. */
-// biome-ignore lint/suspicious/noEmptyInterface: each file of `rules/` adds its own member
-export interface Evidence {}
+type BothAccepted = Compared &
+  SecondSuccess & {
+    loser: 'A' | 'B';
+    isOtherAccepted: boolean;
+    expected: number;
+    status: number;
+    /** Where only noise differs: the judgement of the other data. Ids and damage do not depend on it. */
+    besideNoise?: SecondSuccess;
+  };
+
+export type FailedStart = Compared & { error?: string | undefined; exchange?: string | undefined };
+
+/** @property left the changes that a failed request has left @property retry the end of a retry that has not healed it */
+export type HalfDone = Compared & {
+  left: readonly Line[];
+  isLeftToJob: boolean;
+  retry?: 'stuck-retry' | 'blocked-retry';
+  /** A charge that nothing records, or with `undoneBy` a recorded one that was refunded. */
+  payment?: { call: string; undoneBy?: string } | undefined;
+};
+
+export type WrongResponse = { status: number; content?: 'lacking' | 'other' | undefined };
+
+/** The evidence of each rule, by its name. `findings/rules/` has its words. A status is only quoted, and 0 is a broken connection. */
+interface Evidence {
+  'blocked-retry': Compared & { status: number };
+  'both-accepted': BothAccepted;
+  'both-won': Compared & SecondSuccess;
+  'broken-start': FailedStart;
+  crash: { exit: NodeEvent; how: string; error?: string | undefined };
+  'deleted-twice': BothAccepted;
+  doubled: Compared & { repeats: readonly Line[] };
+  'endless-key': object;
+  /** `isInBody`: the status is that of a success, as with GraphQL. */
+  'error-in-race': { sender: Sender; status: number; isOnPurpose: boolean; isInBody?: boolean };
+  'event-order': Compared;
+  'failed-first-use': { sender: Sender; status: number };
+  /** `left`: the work that a job has done before it ended as failed. */
+  'failed-job': Compared & { left: readonly Line[] };
+  'foreign-read': object;
+  'gave-up': { failure: Violation };
+  'half-done': HalfDone;
+  'half-done-across-systems': HalfDone;
+  hang: { sender: Sender };
+  'held-lock': object;
+  incomplete: Compared;
+  invariant: { summary: string };
+  'late-job': Compared;
+  'lost-files': { files: readonly string[] };
+  /** `stuckAt`: the fields in which its read shows a state that sound runs only pass through. */
+  'lost-job': Compared & { stuckAt?: readonly JobState[] };
+  'lost-message': Compared;
+  'minor-difference': Compared & { excuse: Excuse };
+  'misleading-response': { sender: Sender; status: number; content?: 'other' | undefined };
+  'mixed-read': Compared;
+  'no-recovery': { sender: Sender; status?: number; exchange?: string };
+  /** `isMerge`: both requests change one row, each in other columns, and the row keeps all these changes. */
+  'no-serial-order': Compared & { isMerge?: boolean };
+  'open-transaction': { last: TracedCall };
+  'overlapping-jobs': Compared;
+  'paused-timer': { lacking: TracedCall };
+  /** `waiting` requests each hold a connection to the subject, and wait for another. */
+  'pool-deadlock': { waiting: number };
+  /** The file does not say that the sender of `endpoint` repeats it. */
+  'possible-redelivery': Compared & { endpoint: string };
+  'racing-starts': FailedStart;
+  redelivery: Compared;
+  'refused-but-done': Compared & { status: number };
+  /** One run of `command` has put the state of `failure` right. */
+  'repaired-by-command': { failure: Violation; command: string };
+  'repeated-message': Compared & { repeats: readonly Line[] };
+  'repeated-run': Compared & { repeats: readonly Line[] };
+  'response-in-race': Compared;
+  'single-use-command': FailedStart;
+  'stale-read': Compared & { after: 'race' | 'success' | 'failure' };
+  /** `stalled` is the first call of another request or its job that waits for the unanswered one. */
+  'stalled-work': { stalled: TracedCall };
+  /** Without a status, the retry was acknowledged. `leftover` is the warning about the state before it. */
+  'stuck-retry': Compared & {
+    status?: number;
+    leftover?: Violation;
+    refused?: string;
+    undoneBy?: string | undefined;
+  };
+  'stuck-timer': { lacking: TracedCall };
+  'torn-read': Compared;
+  unrepeated: { failure: Violation; attempts: number };
+  /** `source`: the table whose rows refer to the locked ones. */
+  'unsorted-locks': { lock: Call; source: string };
+  'vanishing-item': object;
+  'wrong-read': Compared & WrongResponse;
+}
 
 export type RuleName = keyof Evidence;
 

@@ -1,13 +1,6 @@
-import type { Compared } from '../../cases/violation.ts';
 import { fixOfLastingKey } from '../fixes.ts';
 import type { Rule } from './rule.ts';
 import { everyRetryGets } from './stuck-retry.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'blocked-retry': Compared & { status: number };
-  }
-}
 
 export const blockedRetry: Rule<'blocked-retry'> = {
   check: 'clean-responses',

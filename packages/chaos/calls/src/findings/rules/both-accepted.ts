@@ -1,4 +1,3 @@
-import type { Compared, SecondSuccess } from '../../cases/violation.ts';
 import { linesIn } from '../../instruments/effects/compare.ts';
 import { fixOfRace } from '../fixes.ts';
 import { type Occurrence, operationsOf } from '../occurrence.ts';
@@ -8,23 +7,7 @@ import { conditionOf } from '../traits.ts';
 import { writesAny, wrongRowsIn } from '../wrong-rows.ts';
 import type { Diagnosis, Rule } from './rule.ts';
 
-export type BothAccepted = Compared &
-  SecondSuccess & {
-    loser: 'A' | 'B';
-    isOtherAccepted: boolean;
-    expected: number;
-    status: number;
-    /** Where only noise differs: the judgement of the other data. Ids and damage do not depend on it. */
-    besideNoise?: SecondSuccess;
-  };
-
 type OfRefusal = Occurrence<'both-accepted' | 'deleted-twice'>;
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'both-accepted': BothAccepted;
-  }
-}
 
 export const bothAccepted: Rule<'both-accepted'> = {
   check: 'serial-order',

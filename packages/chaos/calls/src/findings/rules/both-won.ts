@@ -1,16 +1,9 @@
-import type { Compared, SecondSuccess } from '../../cases/violation.ts';
 import { operationsOf } from '../occurrence.ts';
 import type { Phrases } from '../phrases.ts';
 import { atEach } from '../pieces.ts';
 import type { Rule } from './rule.ts';
 
 const title = ({ race }: Phrases): string => `${race} tells both clients that they were first`;
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'both-won': Compared & SecondSuccess;
-  }
-}
 
 export const bothWon: Rule<'both-won'> = {
   check: 'serial-order',

@@ -1,17 +1,9 @@
 import { withoutNumber } from '@qflow/core';
-import type { Compared } from '../../cases/violation.ts';
+import type { FailedStart } from '../../cases/violation.ts';
 import { subjectsOf } from '../../instruments/effects/compare.ts';
 import { atFaultedCall } from '../pieces.ts';
 import { traitsOfCall } from '../traits.ts';
 import type { Rule } from './rule.ts';
-
-export type FailedStart = Compared & { error?: string | undefined; exchange?: string | undefined };
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'broken-start': FailedStart;
-  }
-}
 
 export const brokenStart: Rule<'broken-start'> = {
   check: 'start-resumes',

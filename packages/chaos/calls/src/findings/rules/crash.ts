@@ -1,14 +1,7 @@
-import type { NodeEvent } from '@qflow/checkers';
 import { withoutNumber } from '@qflow/core';
 import { faultedCallOf, operationsOf } from '../occurrence.ts';
 import { atEach, pieceOf } from '../pieces.ts';
 import type { Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    crash: { exit: NodeEvent; how: string; error?: string | undefined };
-  }
-}
 
 export const crash: Rule<'crash'> = {
   check: 'lives',

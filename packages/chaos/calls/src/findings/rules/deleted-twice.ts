@@ -1,11 +1,5 @@
-import { type BothAccepted, damageOfRefusal, traitsOfRefusal } from './both-accepted.ts';
+import { damageOfRefusal, traitsOfRefusal } from './both-accepted.ts';
 import type { Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'deleted-twice': BothAccepted;
-  }
-}
 
 /** A harmless second success, also that of an insert. The name of a rule is part of its ids. */
 export const deletedTwice: Rule<'deleted-twice'> = {

@@ -1,12 +1,6 @@
 import { pieceOf } from '../pieces.ts';
 import type { Rule } from './rule.ts';
 
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'endless-key': object;
-  }
-}
-
 export const endlessKey: Rule<'endless-key'> = {
   check: 'no-leaks',
   consequence: 'leftover',

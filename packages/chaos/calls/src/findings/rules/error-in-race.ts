@@ -1,5 +1,5 @@
 import { refusedCallOf } from '../../cases/steps.ts';
-import { type Sender, senders } from '../../cases/violation.ts';
+import { senders } from '../../cases/violation.ts';
 import { brief, type Call, hasData, isAmong, keyOf } from '../../instruments/trace/call.ts';
 import { type Statement, verbOf } from '../../instruments/trace/statement.ts';
 import { deadlockIn, failedCallIn, type Occurrence, operationsOf, requestIn } from '../occurrence.ts';
@@ -13,13 +13,6 @@ const laneOf = ({ violation }: OfError): number => Number(violation.sender === '
 
 const errorOf = ({ status, isInBody }: OfError['violation']): string =>
   isInBody ? `a server error inside a ${status}` : String(status || 'a broken connection');
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    /** `isInBody`: the status is that of a success, as with GraphQL. */
-    'error-in-race': { sender: Sender; status: number; isOnPurpose: boolean; isInBody?: boolean };
-  }
-}
 
 export const errorInRace: Rule<'error-in-race'> = {
   check: 'clean-responses',

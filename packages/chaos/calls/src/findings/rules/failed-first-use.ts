@@ -1,12 +1,6 @@
-import { type Sender, senders } from '../../cases/violation.ts';
+import { senders } from '../../cases/violation.ts';
 import { operationsOf } from '../occurrence.ts';
 import type { Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'failed-first-use': { sender: Sender; status: number };
-  }
-}
 
 export const failedFirstUse: Rule<'failed-first-use'> = {
   check: 'serial-order',

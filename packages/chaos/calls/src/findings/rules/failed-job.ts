@@ -1,14 +1,5 @@
-import type { Compared } from '../../cases/violation.ts';
 import { namesOf } from '../../instruments/effects/compare.ts';
-import type { Line } from '../../instruments/effects/masks.ts';
 import type { Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    /** `left`: the work that a job has done before it ended as failed. */
-    'failed-job': Compared & { left: readonly Line[] };
-  }
-}
 
 export const failedJob: Rule<'failed-job'> = {
   check: 'across-systems',

@@ -1,12 +1,6 @@
 import { pieceOf } from '../pieces.ts';
 import type { Rule } from './rule.ts';
 
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'foreign-read': object;
-  }
-}
-
 export const foreignRead: Rule<'foreign-read'> = {
   check: 'correct-reads',
   consequence: 'data',

@@ -1,12 +1,5 @@
-import type { Violation } from '../../cases/violation.ts';
 import { pieceOf } from '../pieces.ts';
 import type { Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'gave-up': { failure: Violation };
-  }
-}
 
 export const gaveUp: Rule<'gave-up'> = {
   check: 'keeps-trying',

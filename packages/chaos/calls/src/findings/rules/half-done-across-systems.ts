@@ -1,11 +1,5 @@
-import { describeHalf, type HalfDone, waysOfHalf } from './half-done.ts';
+import { describeHalf, waysOfHalf } from './half-done.ts';
 import type { Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'half-done-across-systems': HalfDone;
-  }
-}
 
 export const halfDoneAcrossSystems: Rule<'half-done-across-systems'> = {
   check: 'across-systems',

@@ -1,6 +1,5 @@
-import type { Compared, Violation } from '../../cases/violation.ts';
+import type { HalfDone, Violation } from '../../cases/violation.ts';
 import { missingIn, namesOf, storedIn } from '../../instruments/effects/compare.ts';
-import type { Line } from '../../instruments/effects/masks.ts';
 import { withPlaceholders } from '../../instruments/effects/names.ts';
 import { noiseIn } from '../../instruments/effects/noise.ts';
 import { fixOfCalls, fixOfLastingKey, ONE_TRANSACTION, servicesWrittenIn } from '../fixes.ts';
@@ -9,21 +8,6 @@ import type { Phrases } from '../phrases.ts';
 import { isLaggingCount } from '../wrong-rows.ts';
 import { laggingCount } from './no-serial-order.ts';
 import type { Diagnosis, Rule } from './rule.ts';
-
-/** @property left the changes that a failed request has left @property retry the end of a retry that has not healed it */
-export type HalfDone = Compared & {
-  left: readonly Line[];
-  isLeftToJob: boolean;
-  retry?: 'stuck-retry' | 'blocked-retry';
-  /** A charge that nothing records, or with `undoneBy` a recorded one that was refunded. */
-  payment?: { call: string; undoneBy?: string } | undefined;
-};
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'half-done': HalfDone;
-  }
-}
 
 export const halfDone: Rule<'half-done'> = {
   check: 'all-or-nothing',

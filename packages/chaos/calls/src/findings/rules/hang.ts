@@ -1,13 +1,7 @@
-import { type Sender, senders } from '../../cases/violation.ts';
+import { senders } from '../../cases/violation.ts';
 import { faultedCallOf, operationsOf } from '../occurrence.ts';
 import { atEach, pieceOf } from '../pieces.ts';
 import type { Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    hang: { sender: Sender };
-  }
-}
 
 export const hang: Rule<'hang'> = {
   check: 'serves-again',

@@ -1,12 +1,6 @@
 import { operationsOf } from '../occurrence.ts';
 import type { Rule } from './rule.ts';
 
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'held-lock': object;
-  }
-}
-
 export const heldLock: Rule<'held-lock'> = {
   check: 'no-leaks',
   consequence: 'leftover',

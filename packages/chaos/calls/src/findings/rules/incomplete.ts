@@ -1,4 +1,3 @@
-import type { Compared } from '../../cases/violation.ts';
 import { missingIn } from '../../instruments/effects/compare.ts';
 import { fixOfCalls, fixOfLateCommit, servicesWrittenIn } from '../fixes.ts';
 import type { Occurrence } from '../occurrence.ts';
@@ -6,12 +5,6 @@ import { traitsOfRows, traitsOfStates } from '../traits.ts';
 import { isLaggingCount } from '../wrong-rows.ts';
 import { laggingCount } from './no-serial-order.ts';
 import type { Diagnosis, Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    incomplete: Compared;
-  }
-}
 
 export const incomplete: Rule<'incomplete'> = {
   check: 'all-or-nothing',

@@ -3,12 +3,6 @@ import { atEach, pieceOf } from '../pieces.ts';
 import { lastChangeIn } from '../traits.ts';
 import type { Rule } from './rule.ts';
 
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    invariant: { summary: string };
-  }
-}
-
 export const invariant: Rule<'invariant'> = {
   check: 'invariant',
   consequence: 'data',

@@ -1,12 +1,5 @@
-import type { Compared } from '../../cases/violation.ts';
 import { subjectsOf } from '../../instruments/effects/compare.ts';
 import type { Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'late-job': Compared;
-  }
-}
 
 export const lateJob: Rule<'late-job'> = {
   check: 'across-systems',

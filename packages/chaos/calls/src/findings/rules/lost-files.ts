@@ -1,11 +1,5 @@
 import type { Rule } from './rule.ts';
 
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'lost-files': { files: readonly string[] };
-  }
-}
-
 export const lostFiles: Rule<'lost-files'> = {
   check: 'all-or-nothing',
   consequence: 'data',

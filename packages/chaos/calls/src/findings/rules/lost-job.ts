@@ -1,4 +1,3 @@
-import type { Compared, JobState } from '../../cases/violation.ts';
 import { missingIn } from '../../instruments/effects/compare.ts';
 import { fixOfLateCommit } from '../fixes.ts';
 import type { Occurrence } from '../occurrence.ts';
@@ -6,13 +5,6 @@ import type { Phrases } from '../phrases.ts';
 import { atEach } from '../pieces.ts';
 import { statesIn, traitsOfRows, traitsOfStates } from '../traits.ts';
 import type { Diagnosis, Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    /** `stuckAt`: the fields in which its read shows a state that sound runs only pass through. */
-    'lost-job': Compared & { stuckAt?: readonly JobState[] };
-  }
-}
 
 export const lostJob: Rule<'lost-job'> = {
   check: 'all-or-nothing',

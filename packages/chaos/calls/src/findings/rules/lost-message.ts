@@ -1,14 +1,7 @@
-import type { Compared } from '../../cases/violation.ts';
 import { missingIn } from '../../instruments/effects/compare.ts';
 import { OUTBOX } from '../fixes.ts';
 import { adviceToCompare } from '../ignoring.ts';
 import type { Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'lost-message': Compared;
-  }
-}
 
 export const lostMessage: Rule<'lost-message'> = {
   check: 'across-systems',

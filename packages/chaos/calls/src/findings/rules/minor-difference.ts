@@ -1,18 +1,10 @@
 import { traitsOf } from '@qflow/protocols';
-import type { Compared } from '../../cases/violation.ts';
 import { linesIn, subjectsOf } from '../../instruments/effects/compare.ts';
-import type { Excuse } from '../../instruments/effects/grader.ts';
 import { fixOfCalls, servicesWrittenIn } from '../fixes.ts';
 import { adviceToCompare } from '../ignoring.ts';
 import { isRace, type Occurrence, operationsOf } from '../occurrence.ts';
 import { traitsOfRows } from '../traits.ts';
 import type { Diagnosis, Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'minor-difference': Compared & { excuse: Excuse };
-  }
-}
 
 export const minorDifference: Rule<'minor-difference'> = {
   check: 'exact-state',

@@ -1,14 +1,7 @@
-import type { Sender } from '../../cases/violation.ts';
 import { atFaultedCall } from '../pieces.ts';
 import { traitsOfCall } from '../traits.ts';
 import type { Rule } from './rule.ts';
 import { describeRead } from './wrong-read.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'misleading-response': { sender: Sender; status: number; content?: 'other' | undefined };
-  }
-}
 
 export const misleadingResponse: Rule<'misleading-response'> = {
   check: 'clean-responses',

@@ -1,13 +1,6 @@
-import type { Compared } from '../../cases/violation.ts';
 import { ONE_SNAPSHOT } from '../fixes.ts';
 import { pieceOf } from '../pieces.ts';
 import type { Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'mixed-read': Compared;
-  }
-}
 
 export const mixedRead: Rule<'mixed-read'> = {
   check: 'clean-responses',

@@ -1,15 +1,9 @@
-import { type Sender, senders } from '../../cases/violation.ts';
+import { senders } from '../../cases/violation.ts';
 import { fixOfLastingKey } from '../fixes.ts';
 import { faultedCallOf, operationsOf } from '../occurrence.ts';
 import { atEach, pieceOf } from '../pieces.ts';
 import type { Rule } from './rule.ts';
 import { everyRetryGets } from './stuck-retry.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'no-recovery': { sender: Sender; status?: number; exchange?: string };
-  }
-}
 
 export const noRecovery: Rule<'no-recovery'> = {
   check: 'serves-again',

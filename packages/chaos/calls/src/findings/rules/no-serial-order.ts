@@ -1,4 +1,3 @@
-import type { Compared } from '../../cases/violation.ts';
 import { subjectsOf } from '../../instruments/effects/compare.ts';
 import { fixOfRace, LOCK_THE_ROW } from '../fixes.ts';
 import type { Occurrence } from '../occurrence.ts';
@@ -13,13 +12,6 @@ import {
   wrongRowsIn,
 } from '../wrong-rows.ts';
 import type { Diagnosis, Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    /** `isMerge`: both requests change one row, each in other columns, and the row keeps all these changes. */
-    'no-serial-order': Compared & { isMerge?: boolean };
-  }
-}
 
 export const noSerialOrder: Rule<'no-serial-order'> = {
   check: 'serial-order',

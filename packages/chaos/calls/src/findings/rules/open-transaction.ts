@@ -1,14 +1,7 @@
-import type { TracedCall } from '@qflow/core';
 import { brief } from '../../instruments/trace/call.ts';
 import { operationsOf } from '../occurrence.ts';
 import { atEach, pieceOf } from '../pieces.ts';
 import type { Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'open-transaction': { last: TracedCall };
-  }
-}
 
 export const openTransaction: Rule<'open-transaction'> = {
   check: 'no-leaks',

@@ -1,12 +1,5 @@
-import type { Compared } from '../../cases/violation.ts';
 import { subjectsOf } from '../../instruments/effects/compare.ts';
 import type { Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'overlapping-jobs': Compared;
-  }
-}
 
 export const overlappingJobs: Rule<'overlapping-jobs'> = {
   check: 'serial-order',

@@ -1,13 +1,6 @@
-import type { TracedCall } from '@qflow/core';
 import { brief } from '../../instruments/trace/call.ts';
 import { pieceOf } from '../pieces.ts';
 import type { Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'paused-timer': { lacking: TracedCall };
-  }
-}
 
 export const pausedTimer: Rule<'paused-timer'> = {
   check: 'across-systems',

@@ -2,13 +2,6 @@ import { operationsOf } from '../occurrence.ts';
 import { atEach, pieceOf } from '../pieces.ts';
 import type { Rule } from './rule.ts';
 
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    /** `waiting` requests each hold a connection to the subject, and wait for another. */
-    'pool-deadlock': { waiting: number };
-  }
-}
-
 export const poolDeadlock: Rule<'pool-deadlock'> = {
   check: 'serves-again',
   consequence: 'crash',

@@ -1,15 +1,7 @@
-import type { Compared } from '../../cases/violation.ts';
 import { subjectsOf } from '../../instruments/effects/compare.ts';
 import { INBOX } from '../fixes.ts';
 import { quoted } from '../ignoring.ts';
 import type { Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    /** The file does not say that the sender of `endpoint` repeats it. */
-    'possible-redelivery': Compared & { endpoint: string };
-  }
-}
 
 export const possibleRedelivery: Rule<'possible-redelivery'> = {
   check: 'across-systems',

@@ -1,14 +1,7 @@
 import { withoutNumber } from '@qflow/core';
 import { subjectsOf } from '../../instruments/effects/compare.ts';
 import { pieceOf } from '../pieces.ts';
-import type { FailedStart } from './broken-start.ts';
 import type { Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'racing-starts': FailedStart;
-  }
-}
 
 export const racingStarts: Rule<'racing-starts'> = {
   check: 'starts-together',

@@ -1,13 +1,6 @@
-import type { Compared } from '../../cases/violation.ts';
 import { subjectsOf } from '../../instruments/effects/compare.ts';
 import { INBOX } from '../fixes.ts';
 import type { Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    redelivery: Compared;
-  }
-}
 
 export const redelivery: Rule<'redelivery'> = {
   check: 'at-most-once',

@@ -1,12 +1,5 @@
-import type { Compared } from '../../cases/violation.ts';
 import { operationsOf } from '../occurrence.ts';
 import type { Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'refused-but-done': Compared & { status: number };
-  }
-}
 
 export const refusedButDone: Rule<'refused-but-done'> = {
   check: 'all-or-nothing',

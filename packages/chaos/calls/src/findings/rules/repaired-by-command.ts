@@ -1,12 +1,4 @@
-import type { Violation } from '../../cases/violation.ts';
 import type { Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    /** One run of `command` has put the state of `failure` right. */
-    'repaired-by-command': { failure: Violation; command: string };
-  }
-}
 
 export const repairedByCommand: Rule<'repaired-by-command'> = {
   check: 'across-systems',

@@ -1,14 +1,6 @@
-import type { Compared } from '../../cases/violation.ts';
 import { namesOf } from '../../instruments/effects/compare.ts';
-import type { Line } from '../../instruments/effects/masks.ts';
 import { adviceToCompare } from '../ignoring.ts';
 import type { Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'repeated-message': Compared & { repeats: readonly Line[] };
-  }
-}
 
 export const repeatedMessage: Rule<'repeated-message'> = {
   check: 'across-systems',

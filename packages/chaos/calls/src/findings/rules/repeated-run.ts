@@ -1,13 +1,5 @@
-import type { Compared } from '../../cases/violation.ts';
 import { namesOf } from '../../instruments/effects/compare.ts';
-import type { Line } from '../../instruments/effects/masks.ts';
 import type { Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'repeated-run': Compared & { repeats: readonly Line[] };
-  }
-}
 
 export const repeatedRun: Rule<'repeated-run'> = {
   check: 'across-systems',

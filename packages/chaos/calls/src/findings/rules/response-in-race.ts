@@ -1,11 +1,4 @@
-import type { Compared } from '../../cases/violation.ts';
 import type { Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'response-in-race': Compared;
-  }
-}
 
 export const responseInRace: Rule<'response-in-race'> = {
   check: 'clean-responses',

@@ -13,7 +13,7 @@ export interface Diagnosis {
   readonly cure: string;
 }
 
-/** One way in which a case can go wrong. Its file also adds its evidence to `Evidence`. */
+/** One way in which a case can go wrong. `Evidence` in `violation.ts` has the data that an oracle gives it. */
 export interface Rule<Name extends RuleName = RuleName> extends Omit<Diagnosis, 'title'> {
   readonly check: CheckName;
   title(phrases: Phrases): string;

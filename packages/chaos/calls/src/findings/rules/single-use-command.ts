@@ -1,14 +1,8 @@
 import { withoutNumber } from '@qflow/core';
 import { atFaultedCall } from '../pieces.ts';
 import { traitsOfCall } from '../traits.ts';
-import { describeSecondStart, type FailedStart } from './broken-start.ts';
+import { describeSecondStart } from './broken-start.ts';
 import type { Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'single-use-command': FailedStart;
-  }
-}
 
 export const singleUseCommand: Rule<'single-use-command'> = {
   check: 'runs-twice',

@@ -1,4 +1,4 @@
-import { type Compared, shownByReads, type Violation } from '../../cases/violation.ts';
+import { shownByReads, type Violation } from '../../cases/violation.ts';
 import { mismatchOf, missingIn, subjectsOf } from '../../instruments/effects/compare.ts';
 import { LOCK_THE_ROW, ONE_TRANSACTION } from '../fixes.ts';
 import { faultedLane, isRace, type Occurrence, operationsOf, requestIn } from '../occurrence.ts';
@@ -7,12 +7,6 @@ import type { Rule } from './rule.ts';
 
 const shownTables = (violation: Violation): string => subjectsOf(mismatchOf(shownByReads(violation)));
 const faultedName = (occurrence: Occurrence): string => requestIn(occurrence, faultedLane(occurrence))?.name ?? '';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'stale-read': Compared & { after: 'race' | 'success' | 'failure' };
-  }
-}
 
 export const staleRead: Rule<'stale-read'> = {
   check: 'correct-reads',

@@ -1,14 +1,6 @@
-import type { TracedCall } from '@qflow/core';
 import { brief } from '../../instruments/trace/call.ts';
 import { pieceOf } from '../pieces.ts';
 import type { Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    /** `stalled` is the first call of another request or its job that waits for the unanswered one. */
-    'stalled-work': { stalled: TracedCall };
-  }
-}
 
 export const stalledWork: Rule<'stalled-work'> = {
   check: 'across-systems',

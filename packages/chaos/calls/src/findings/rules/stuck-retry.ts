@@ -1,4 +1,3 @@
-import type { Compared, Violation } from '../../cases/violation.ts';
 import { linesIn } from '../../instruments/effects/compare.ts';
 import { isSent } from '../../instruments/effects/roles.ts';
 import { fixOfLastingKey, OUTBOX } from '../fixes.ts';
@@ -6,18 +5,6 @@ import type { Occurrence } from '../occurrence.ts';
 import type { Diagnosis, Rule } from './rule.ts';
 
 export const everyRetryGets = (status?: number): string => `every retry gets ${status || 'a broken connection'}`;
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    /** Without a status, the retry was acknowledged. `leftover` is the warning about the state before it. */
-    'stuck-retry': Compared & {
-      status?: number;
-      leftover?: Violation;
-      refused?: string;
-      undoneBy?: string | undefined;
-    };
-  }
-}
 
 export const stuckRetry: Rule<'stuck-retry'> = {
   check: 'retry-completes',

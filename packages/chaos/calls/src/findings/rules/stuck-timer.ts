@@ -1,13 +1,6 @@
-import type { TracedCall } from '@qflow/core';
 import { brief } from '../../instruments/trace/call.ts';
 import { pieceOf } from '../pieces.ts';
 import type { Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'stuck-timer': { lacking: TracedCall };
-  }
-}
 
 export const stuckTimer: Rule<'stuck-timer'> = {
   check: 'serves-again',

@@ -1,13 +1,6 @@
-import type { Compared } from '../../cases/violation.ts';
 import { ONE_SNAPSHOT } from '../fixes.ts';
 import { pieceOf } from '../pieces.ts';
 import type { Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'torn-read': Compared;
-  }
-}
 
 export const tornRead: Rule<'torn-read'> = {
   check: 'correct-reads',

@@ -1,11 +1,4 @@
-import type { Violation } from '../../cases/violation.ts';
 import type { Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    unrepeated: { failure: Violation; attempts: number };
-  }
-}
 
 export const unrepeated: Rule<'unrepeated'> = {
   check: 'same-outcome',

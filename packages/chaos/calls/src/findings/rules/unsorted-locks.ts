@@ -1,13 +1,6 @@
-import { brief, type Call } from '../../instruments/trace/call.ts';
+import { brief } from '../../instruments/trace/call.ts';
 import { pieceOf } from '../pieces.ts';
 import type { Rule } from './rule.ts';
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    /** `source`: the table whose rows refer to the locked ones. */
-    'unsorted-locks': { lock: Call; source: string };
-  }
-}
 
 export const unsortedLocks: Rule<'unsorted-locks'> = {
   check: 'clean-responses',

@@ -1,11 +1,5 @@
 import type { Rule } from './rule.ts';
 
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'vanishing-item': object;
-  }
-}
-
 export const vanishingItem: Rule<'vanishing-item'> = {
   check: 'correct-reads',
   consequence: 'data',

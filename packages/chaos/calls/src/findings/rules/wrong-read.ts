@@ -1,16 +1,8 @@
-import type { Compared } from '../../cases/violation.ts';
+import type { WrongResponse } from '../../cases/violation.ts';
 import { operationsOf } from '../occurrence.ts';
 import { atEach, atFaultedCall } from '../pieces.ts';
 import { traitsOfCall } from '../traits.ts';
 import type { Rule } from './rule.ts';
-
-type WrongResponse = { status: number; content?: 'lacking' | 'other' | undefined };
-
-declare module '../../cases/violation.ts' {
-  interface Evidence {
-    'wrong-read': Compared & WrongResponse;
-  }
-}
 
 export const wrongRead: Rule<'wrong-read'> = {
   check: 'correct-reads',

@@ -1,6 +1,5 @@
 import { traitsOf } from '@qflow/protocols';
-import { compared, minorIn, minorViolation, type Violation, withEffect } from '../../cases/violation.ts';
-import type { HalfDone } from '../../findings/rules/half-done.ts';
+import { compared, type HalfDone, minorIn, minorViolation, type Violation, withEffect } from '../../cases/violation.ts';
 import {
   isRead,
   isStored,
