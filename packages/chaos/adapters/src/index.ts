@@ -12,5 +12,6 @@ export {
   serverVariables,
   stacksFileBeside,
 } from './launch/variables.ts';
+export * from './messages.ts';
 export { type Condition, QUEUES, type Queue, type Signal } from './queues.ts';
 export { type TestedLibrary, testedLibraries } from './tested.ts';

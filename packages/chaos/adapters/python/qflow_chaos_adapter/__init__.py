@@ -2,7 +2,7 @@
 
 Under `qflow-chaos test -- pytest`, sitecustomize.py calls `install`. The adapter then tells the tool of each request
 of a test, and pauses the test while the tool repeats that request under faults. Start reading at `pause`.
-`contract.ts` has the messages, `libraries.py` the hooks, and `.importlinter` the layers.
+`messages.ts` has the messages, `libraries.py` the hooks, and `.importlinter` the layers.
 """
 
 from . import launchers

@@ -1,5 +1,5 @@
 import { types } from 'node:util';
-import type { Call } from '../../contract.ts';
+import type { Call } from '../../messages.ts';
 import { isOfProject } from '../hooks/callers.ts';
 import type { Internal } from '../hooks/wrap.ts';
 import { projectPath, settings } from '../tool/settings.ts';

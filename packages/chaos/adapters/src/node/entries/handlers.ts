@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { unescape as decode } from 'node:querystring';
 import { types } from 'node:util';
-import type { Route } from '../../contract.ts';
+import type { Route } from '../../messages.ts';
 import { clearTimeout, setTimeout } from '../hooks/originals.ts';
 import type { Internal } from '../hooks/wrap.ts';
 import { projectPath } from '../tool/settings.ts';

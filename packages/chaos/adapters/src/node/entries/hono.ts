@@ -1,5 +1,5 @@
 import { unescape as decode } from 'node:querystring';
-import type { Route } from '../../contract.ts';
+import type { Route } from '../../messages.ts';
 import { matchedRoutes, routeFrom } from '../frameworks/routes.ts';
 import { onSource } from '../hooks/esm.ts';
 import type { Internal } from '../hooks/wrap.ts';

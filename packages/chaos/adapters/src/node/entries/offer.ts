@@ -1,6 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { types } from 'node:util';
-import { type Call, MOST_RESPONSE_BYTES, type Route } from '../../contract.ts';
+import { MOST_RESPONSE_BYTES } from '../../contract.ts';
+import type { Call, Route } from '../../messages.ts';
 import { matchedRoutes } from '../frameworks/routes.ts';
 import type { Internal } from '../hooks/wrap.ts';
 import { type Announcement, admitCall } from '../pause/gate.ts';

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { unescape as decode } from 'node:querystring';
-import type { Route } from '../../contract.ts';
+import type { Route } from '../../messages.ts';
 import { quietly } from '../../quietly.ts';
 import { type Internal, onAssignment } from '../hooks/wrap.ts';
 import { matchedRoutes, routeFrom } from './routes.ts';

@@ -1,5 +1,5 @@
 // This folder takes routes from web frameworks, so that the tool knows `/cards/7/spend` as the endpoint `/cards/{id}/spend`.
-import type { Route } from '../../contract.ts';
+import type { Route } from '../../messages.ts';
 
 /** The route of each request, which is read when the response starts. */
 export const matchedRoutes = new WeakMap<object, () => Route | undefined>();

@@ -1,4 +1,4 @@
-import type { Messages } from '../../contract.ts';
+import type { Message } from '../../messages.ts';
 import { callers, isOfProject } from '../hooks/callers.ts';
 import { state } from '../pause/state.ts';
 import { tell } from '../tool/channel.ts';
@@ -6,7 +6,7 @@ import { tell } from '../tool/channel.ts';
 const COMPILER =
   /\/node_modules\/(@jest\/transform|ts-jest|ts-node|tsx|esbuild|@swc(-node)?|@babel\/register|jiti|nyc|vite|vitest)\//;
 
-type Kind = Parameters<Messages['refused']>[0]['kind'];
+type Kind = Message<'refused'>['kind'];
 
 export function tellRefusal(kind: Kind, target: string): void {
   if (state.isPaused) return void tell('refused', { kind, target });

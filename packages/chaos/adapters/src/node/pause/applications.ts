@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { Route } from '../../contract.ts';
+import type { Route } from '../../messages.ts';
 
 /** The receiver of a test's request. */
 export interface Application {

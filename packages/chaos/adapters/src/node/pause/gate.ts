@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { Call, Route } from '../../contract.ts';
+import type { Call, Route } from '../../messages.ts';
 import { position } from '../runners/progress.ts';
 import { checkVitest } from '../runners/vitest.ts';
 import { hasOpenedDatabase } from '../stores/connections.ts';

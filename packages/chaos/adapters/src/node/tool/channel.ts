@@ -1,15 +1,13 @@
 // Talks to the tool: `tell('begin', { test, file })` sends that message of the contract, and blocks until the reply. A thread of its
 // own makes the HTTP call, since tests mock timers and sockets.
 import { isMainThread, MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads';
-import type { Messages } from '../../contract.ts';
+import type { Message, MessageName, Reply } from '../../messages.ts';
 import { putFilesBack } from '../guard/journal.ts';
 import { exit, kill, monotonicMs } from '../hooks/originals.ts';
 import { blocking } from './blocking.ts';
 import type { RelayData } from './relay.ts';
 import { settings } from './settings.ts';
 import { RELAY_VARIABLE } from './variables.ts';
-
-type Message<Name extends keyof Messages> = Parameters<Messages[Name]>[0];
 
 // Coverage hooks this function later.
 const { wait } = Atomics;
@@ -35,7 +33,7 @@ export function followTool() {
 }
 
 /** Blocks until the reply. */
-export function tell<Name extends keyof Messages>(name: Name, message: Message<Name>): ReturnType<Messages[Name]> {
+export function tell<Name extends MessageName>(name: Name, message: Message<Name>): Reply<Name> {
   const fromMs = monotonicMs();
   const { replies, hasReply } = followTool();
   Atomics.store(hasReply, 0, 0);

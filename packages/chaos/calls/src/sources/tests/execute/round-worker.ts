@@ -1,3 +1,4 @@
+import type { Message } from '@qflow/adapters';
 import type { DataCopy } from '@qflow/core';
 import { unnamedIn } from '@qflow/systems';
 import type { Subject } from '../../../cases/subject.ts';
@@ -6,7 +7,6 @@ import type { Observation, Outcome, Replay } from '../observation.ts';
 import { outcomeOf } from '../observe/observer.ts';
 import type { Given } from '../worker/command.ts';
 import type { Confinement } from '../worker/confinement.ts';
-import type { Message } from '../worker/control.ts';
 import { isAmongContainers } from '../worker/outreach.ts';
 import { Pauses } from '../worker/pauses.ts';
 import { openCheckpoints } from '../worker/stores.ts';

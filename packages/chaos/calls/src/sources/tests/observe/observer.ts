@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import type { Message } from '@qflow/adapters';
 import type { DataCopy } from '@qflow/core';
 import { counted } from '@qflow/core';
 import { socketsOf, socketTable } from '@qflow/host';
@@ -14,7 +15,6 @@ import { fieldsOf, lacksResponse, steadyInputOf } from '../../../plan/model/invo
 import type { UntestedReason } from '../../../plan/model/untested.ts';
 import { loginOf } from '../../../plan/model/values.ts';
 import type { Observation, Outcome } from '../observation.ts';
-import type { Message } from '../worker/control.ts';
 import { Outreach } from '../worker/outreach.ts';
 import { MOST_READS } from '../worker/pauses.ts';
 import { canBeSent } from '../worker/replay.ts';

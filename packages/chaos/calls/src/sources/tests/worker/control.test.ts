@@ -1,4 +1,4 @@
-import { HEADERS } from '@qflow/adapters';
+import { HEADERS, messageSchemas } from '@qflow/adapters';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { type Handlers, openControl } from './control.ts';
 
@@ -20,4 +20,10 @@ test('only a valid message with the token reaches its handler', async () => {
   expect(await post('begin', '{"test":"a\\u001bb","file":"a","pid":5}')).toBe(200);
   expect(begin.mock.calls).toEqual([[{ test: 'a b', file: 'a' }, 5]]);
   expect(onError).toHaveBeenCalledOnce();
+});
+
+test('the None of Python stands for an absent value', () => {
+  const sent = { context: 1, status: 200, json: null, route: null };
+
+  expect(messageSchemas.response.parse(sent)).toEqual({ context: 1, status: 200 });
 });

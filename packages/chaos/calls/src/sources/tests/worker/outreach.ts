@@ -1,6 +1,6 @@
+import type { Message } from '@qflow/adapters';
 import { closedConnections, socketsOf, socketTable } from '@qflow/host';
 import { normalHost } from '@qflow/outside';
-import type { Message } from './control.ts';
 
 const MOST_ADDRESSES = 256;
 /** The share of the time that scans for sockets may take. */

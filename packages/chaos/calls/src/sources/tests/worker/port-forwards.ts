@@ -1,5 +1,5 @@
+import type { Message } from '@qflow/adapters';
 import type { OpenPort, Sandbox } from '@qflow/core';
-import type { Message } from './control.ts';
 import { portOf } from './outreach.ts';
 
 /** The ports that lead into and out of a sandbox during one command. Without a sandbox, each port stays as it is. */

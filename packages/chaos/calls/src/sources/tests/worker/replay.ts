@@ -1,5 +1,5 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
-import { HEADERS, type Route } from '@qflow/adapters';
+import { HEADERS, type Route, routeSchema } from '@qflow/adapters';
 import { excerptOf } from '@qflow/host/secrets';
 import { sendRecorded } from '../../../engine/entries/recorded.ts';
 import { checkpointOrigin } from '../../../engine/origins/checkpoint.ts';
@@ -12,7 +12,6 @@ import { clipped, isSuccess, summaryOf, verdictOf } from '../../../plan/model/ex
 import { footprintOf } from '../../../plan/model/footprint.ts';
 import { Rows } from '../../../plan/model/rows.ts';
 import type { Replay } from '../observation.ts';
-import { routeSchema } from './control.ts';
 import type { PausedServer } from './server.ts';
 import { type Announced, endpointOf, type Sendable } from './test-run.ts';
 import { reasonAfterRefusal } from './wording.ts';

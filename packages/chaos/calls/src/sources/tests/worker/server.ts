@@ -1,4 +1,4 @@
-import { HEADERS, RESET_PATH } from '@qflow/adapters';
+import { HEADERS, type Message, RESET_PATH } from '@qflow/adapters';
 import { isNodeEvent } from '@qflow/checkers';
 import type { CaseRun, Cluster } from '@qflow/core';
 import type { Application } from '@qflow/systems';
@@ -9,7 +9,6 @@ import { firstNodeOf } from '../../../instruments/harness/settings.ts';
 import { send } from '../../../instruments/http/upstream.ts';
 import { WAITS } from '../../../instruments/trace/waits.ts';
 import { Untested } from '../../../plan/model/untested.ts';
-import type { Message } from './control.ts';
 import { nameOfRefusal, reasonAfterRefusal, refusedPart, replacedPart } from './wording.ts';
 
 const RESET_WITHIN_MS = 30_000;

@@ -1,11 +1,10 @@
-import type { OwnStore, StoreProtocol } from '@qflow/adapters';
+import type { Message, OwnStore, StoreProtocol } from '@qflow/adapters';
 import { type Cluster, messageOf } from '@qflow/core';
 import { type Application, saveInbox } from '@qflow/systems';
 import { testsOf } from '../../../instruments/harness/settings.ts';
 import { storesOf } from '../../../instruments/rewind/stores.ts';
 import { type Checkpoint, Timeline } from '../../../instruments/rewind/timeline.ts';
 import { storeUrlOf } from '../../../instruments/state/dependencies.ts';
-import type { Message } from './control.ts';
 import { describeUnrenewed } from './wording.ts';
 
 export type OwnStores = Awaited<ReturnType<typeof ownStoresOf>>;

@@ -1,4 +1,4 @@
-import { findDatabaseSwitch, HEADERS, type Route } from '@qflow/adapters';
+import { findDatabaseSwitch, HEADERS, type Message, type Route } from '@qflow/adapters';
 import type { ProgramExit } from '@qflow/core';
 import { testsOf } from '../../../instruments/harness/settings.ts';
 import { endToEnd } from '../../../instruments/http/upstream.ts';
@@ -6,7 +6,7 @@ import { EndpointNames, isQuery, operationIn } from '../../../plan/model/endpoin
 import { type Invocation, lacksResponse, overHttp } from '../../../plan/model/invocation.ts';
 import { namesFunction } from '../named-functions.ts';
 import { type Given, runTests } from './command.ts';
-import { type Handlers, type Message, openControl } from './control.ts';
+import { type Handlers, openControl } from './control.ts';
 import { findDroppedAdapter } from './dropped-adapter.ts';
 import { PortForwards } from './port-forwards.ts';
 import type { PausedServer } from './server.ts';

@@ -1,8 +1,7 @@
-import { type DatabaseSwitch, djangoDriverOf, SETTINGS_VARIABLE, type Stop, testedLibraries } from '@qflow/adapters';
+import { type DatabaseSwitch, djangoDriverOf, type Message, SETTINGS_VARIABLE, testedLibraries } from '@qflow/adapters';
 import { type LeftOut, messageOf } from '@qflow/core';
 import { lineFor } from '@qflow/outside';
 import { explain, IN_TRANSACTION, type UntestedReason } from '../../../plan/model/untested.ts';
-import type { Message } from './control.ts';
 import type { DroppedAdapter } from './dropped-adapter.ts';
 
 const TRAFFIC = 'record tests against a server as "traffic" (docs/testing/traffic.md)';
@@ -75,7 +74,7 @@ function testedVersionOf(library: string): string {
     : 'another version';
 }
 
-export function describeStop(stop: Stop): string {
+export function describeStop(stop: Message<'stop'>): string {
   switch (stop.cause) {
     case 'missing-store':
       return `the tests connect to ${stop.protocol} at ${stop.address}, and the run has none of its own; add ${stop.protocol} to --with, or to "services"`;
