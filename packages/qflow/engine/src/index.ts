@@ -9,9 +9,10 @@ export { cidOf, readCid } from './blocks/cid.ts';
 export { blocksFolder } from './blocks/disk.ts';
 export { type BlockMessage, blockMessageCodec } from './blocks/message.ts';
 export type { Pin, PinnedBlock } from './blocks/pin.ts';
+export { joinBytes } from './codec/bytes.ts';
 export type { Codec, ValueOf } from './codec/codec.ts';
-export { decode, encode } from './codec/codec.ts';
-export { Malformed } from './codec/malformed.ts';
+export { decode, decodeOrNull, encode } from './codec/codec.ts';
+export { Malformed, orMalformed, unlessMalformed } from './codec/malformed.ts';
 export type {
   BlockSettings,
   BroadcastSettings,

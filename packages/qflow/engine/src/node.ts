@@ -2,7 +2,7 @@ import type { Ports } from '@qflow/ports';
 import { AnswerBook } from './answer-book.ts';
 import { createBlocks } from './blocks/driver.ts';
 import { MemoryBlocks } from './blocks/memory.ts';
-import { Malformed } from './codec/malformed.ts';
+import { unlessMalformed } from './codec/malformed.ts';
 import type { EngineConfiguration } from './configuration.ts';
 import { isBehind } from './consensus/backlog.ts';
 import type { Certificate } from './consensus/certificate.ts';
@@ -302,7 +302,7 @@ export function createNode(
   return {
     submit(request, answer) {
       const nothing = { withdraw() {} };
-      const bytes = encodeOrNull(request);
+      const bytes = unlessMalformed(() => encodeRequest(request));
       if (bytes === null) {
         answer({ outcome: 'fail', reason: 'refused' });
         return nothing;
@@ -377,15 +377,4 @@ export function createNode(
       driver.stop();
     },
   };
-}
-
-function encodeOrNull(request: Request): Uint8Array | null {
-  try {
-    return encodeRequest(request);
-  } catch (thrown) {
-    if (thrown instanceof Malformed) {
-      return null;
-    }
-    throw thrown;
-  }
 }

@@ -1,3 +1,4 @@
+import { sameBytes } from './codec/bytes.ts';
 import type { Hash } from './merkle/domain.ts';
 
 /**
@@ -85,15 +86,4 @@ function mix(before: number, byte: number): number {
   return mixed ^ (mixed >>> 15);
 }
 
-function isShortCopy(one: Uint8Array, other: Uint8Array): boolean {
-  const { length } = one;
-  if (length !== other.length || length > longBytes) {
-    return false;
-  }
-  for (let index = 0; index < length; index += 1) {
-    if (one[index] !== other[index]) {
-      return false;
-    }
-  }
-  return true;
-}
+const isShortCopy = (one: Uint8Array, other: Uint8Array): boolean => one.length <= longBytes && sameBytes(one, other);

@@ -1,5 +1,5 @@
 import type { Network, NodeIndex, Ports, Timer } from '@qflow/ports';
-import { decode, encode } from '../codec/codec.ts';
+import { decode, encode, readMessage } from '../codec/codec.ts';
 import { Malformed } from '../codec/malformed.ts';
 import { defaultBlocks, type EngineConfiguration } from '../configuration.ts';
 import type { HeldBlock } from '../consensus/chain.ts';
@@ -15,7 +15,7 @@ import { type BlockDisk, openBlockDisk } from './disk.ts';
 import { awaitsCopies } from './fetch.ts';
 import { createGiving } from './giving.ts';
 import type { MemoryBlocks } from './memory.ts';
-import { type BlockMessage, blockMessageCodec, messageBounds, trafficOf } from './message.ts';
+import { blockMessageCodec, messageBounds, trafficOf } from './message.ts';
 import { pinPath, rootOfPin, summaryOf } from './pin.ts';
 import { isShortOfRoom } from './reclaim.ts';
 import { type BlockEffect, type BlockInput, createBlockCore, type DiskPressure } from './state.ts';
@@ -150,17 +150,11 @@ export function createBlocks(parts: BlockDriverParts): BlockDriver {
   };
 
   const receive = (from: NodeIndex, bytes: Uint8Array): void => {
-    let message: BlockMessage;
-    try {
-      if (bytes.length > messageBounds.messageBytes) {
-        throw new Malformed('', `${bytes.length} bytes, more than any message about blocks has`);
-      }
-      message = decode(blockMessageCodec, bytes);
-    } catch (thrown) {
-      if (!(thrown instanceof Malformed)) {
-        throw thrown;
-      }
-      trace.emit('bad-message', { from, reason: thrown.message });
+    const message = readMessage('message about blocks', messageBounds.messageBytes, bytes, () =>
+      decode(blockMessageCodec, bytes),
+    );
+    if (message instanceof Malformed) {
+      trace.emit('bad-message', { from, reason: message.message });
       return;
     }
     take({ type: 'message', from, message });

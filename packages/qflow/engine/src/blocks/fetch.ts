@@ -1,4 +1,5 @@
 import type { NodeIndex } from '@qflow/ports';
+import { joinBytes } from '../codec/bytes.ts';
 import { toleratedFaults } from '../rules.ts';
 import { type BlockName, nameOf, type ReadFailure } from './block.ts';
 import { orderOf } from './holders.ts';
@@ -260,16 +261,7 @@ function askAfterGap(turn: BlockTurn, fetch: Fetch, from: NodeIndex): void {
 
 function joined({ pieces, have }: Fetch): Uint8Array {
   const [only] = pieces;
-  if (pieces.length === 1 && only !== undefined) {
-    return only;
-  }
-  const whole = new Uint8Array(have);
-  let offset = 0;
-  for (const piece of pieces) {
-    whole.set(piece, offset);
-    offset += piece.length;
-  }
-  return whole;
+  return pieces.length === 1 && only !== undefined ? only : joinBytes(pieces, have);
 }
 
 /** Passes over peers that said nothing for too long, and answers clients that have waited for too long. */

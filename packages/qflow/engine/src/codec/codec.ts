@@ -1,4 +1,4 @@
-import { Malformed } from './malformed.ts';
+import { Malformed, orMalformed, unlessMalformed } from './malformed.ts';
 import { Reader } from './reader.ts';
 import { Writer } from './writer.ts';
 
@@ -35,4 +35,20 @@ export function decode<Value>(codec: Codec<Value>, bytes: Uint8Array): Value {
     throw new Malformed('', `${reader.left} bytes too many`);
   }
   return value;
+}
+
+/** Null for bytes that `decode` refuses. */
+export const decodeOrNull = <Value>(codec: Codec<Value>, bytes: Uint8Array): Value | null =>
+  unlessMalformed(() => decode(codec, bytes));
+
+/** A peer's message, or the complaint about it. @param kind names such messages in a complaint: "message about blocks" */
+export function readMessage<Message>(
+  kind: string,
+  greatestBytes: number,
+  bytes: Uint8Array,
+  read: () => Message,
+): Message | Malformed {
+  return bytes.length > greatestBytes
+    ? new Malformed('', `${bytes.length} bytes, more than any ${kind} has`)
+    : orMalformed(read);
 }

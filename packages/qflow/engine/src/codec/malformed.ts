@@ -20,3 +20,21 @@ export function within(step: string, thrown: unknown): unknown {
   const joint = thrown.path === '' || thrown.path.startsWith('[') ? '' : '.';
   return new Malformed(`${step}${joint}${thrown.path}`, thrown.problem);
 }
+
+/** The result of this work, or its complaint about a format. Other errors pass. */
+export function orMalformed<Result>(work: () => Result): Result | Malformed {
+  try {
+    return work();
+  } catch (thrown) {
+    if (thrown instanceof Malformed) {
+      return thrown;
+    }
+    throw thrown;
+  }
+}
+
+/** The result of this work; null where it complains about a format. */
+export function unlessMalformed<Result>(work: () => Result): Result | null {
+  const result = orMalformed(work);
+  return result instanceof Malformed ? null : result;
+}

@@ -1,4 +1,5 @@
 import type { Sharing } from '@qflow/ports';
+import { sameBytes } from '../codec/bytes.ts';
 import type { Position } from './application.ts';
 import type { Applied } from './chain.ts';
 
@@ -58,8 +59,5 @@ export const isSameWork = <State>(
   position.height === other.height &&
   position.proposer === other.proposer &&
   (requests === others ||
-    (requests.length === others.length && requests.every((request, place) => areEqual(request, others[place]))));
-
-function areEqual(one: Uint8Array, other: Uint8Array | undefined): boolean {
-  return one === other || (one.length === other?.length && one.every((byte, place) => byte === other[place]));
-}
+    (requests.length === others.length &&
+      requests.every((request, place) => sameBytes(request, others[place] as Uint8Array))));

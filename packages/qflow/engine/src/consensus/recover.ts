@@ -1,4 +1,4 @@
-import { Malformed } from '../codec/malformed.ts';
+import { unlessMalformed } from '../codec/malformed.ts';
 import { install, restore } from '../sync/install.ts';
 import type { StoredSnapshot } from '../sync/snapshot-store.ts';
 import { finishWhenWhole } from '../sync/sync.ts';
@@ -81,15 +81,7 @@ export function recoverSnapshot<State>(core: Core<State>, stored: StoredSnapshot
   if (!core.rules.takesSnapshot({ complete: isWhole, proved: true })) {
     return false;
   }
-  let restored: ReturnType<typeof restore<State>>;
-  try {
-    restored = restore(core, manifest, contents);
-  } catch (thrown) {
-    if (thrown instanceof Malformed) {
-      return false;
-    }
-    throw thrown;
-  }
+  const restored = unlessMalformed(() => restore(core, manifest, contents));
   if (restored === null || !core.rules.takesSnapshot({ complete: isWhole, proved: restored.proved })) {
     return false;
   }
@@ -107,7 +99,7 @@ export function recoverSync<State>(core: Core<State>, { manifest, contents, have
   const digest = headerDigest(core.crypto.hash, header);
   const offer = { height: header.height, digest };
   if (flawOf(core, offer, manifest) === null) {
-    core.sync.target = { ...targetOf(offer), manifest, contents: [...contents], have, isResumed: true };
+    core.sync.target = { ...targetOf(offer), manifest, contents: [...contents], have };
     if (manifest.certificate.view > (core.decided?.view ?? 0)) {
       core.decided = manifest.certificate;
       core.reached = Math.max(core.reached, manifest.certificate.view + 1);

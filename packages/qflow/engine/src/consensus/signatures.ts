@@ -1,7 +1,6 @@
 import type { Combined, Crypto, NodeIndex, Share } from '@qflow/ports';
-import { type Codec, decode, encode } from '../codec/codec.ts';
+import { type Codec, decodeOrNull, encode } from '../codec/codec.ts';
 import { struct } from '../codec/composites.ts';
-import { Malformed } from '../codec/malformed.ts';
 import { bytes } from '../codec/scalars.ts';
 import type { Certificate, Signed, VoteKind } from './certificate.ts';
 import type { Vote } from './vote.ts';
@@ -45,10 +44,11 @@ export const voteHolds = (crypto: Crypto, statement: Uint8Array, { signedBy, sha
  * them anyone works out the fourth.
  */
 export const saysWho = ({ voters }: Crypto, { signedBy, share }: Vote): boolean =>
-  voters === undefined || (signedBy === 'voters' && (read(ownSignature, share.signature)?.signature.length ?? 0) > 0);
+  voters === undefined ||
+  (signedBy === 'voters' && (decodeOrNull(ownSignature, share.signature)?.signature.length ?? 0) > 0);
 
 function ownHolds(crypto: Crypto, statement: Uint8Array, { index, signature: both }: Share): boolean {
-  const own = read(ownSignature, both);
+  const own = decodeOrNull(ownSignature, both);
   if (own === null) {
     return false;
   }
@@ -83,7 +83,9 @@ export function certifyVotes(
 }
 
 const sealOf = ({ signedBy, share }: Signed & Pick<Vote, 'share'>): Share =>
-  signedBy === undefined ? share : { index: share.index, signature: read(ownSignature, share.signature)?.seal ?? none };
+  signedBy === undefined
+    ? share
+    : { index: share.index, signature: decodeOrNull(ownSignature, share.signature)?.seal ?? none };
 
 /** What votes come to, as they are. */
 export const joined = (votes: readonly Vote[]): Signed & Pick<Certificate, 'proof'> => ({
@@ -108,7 +110,7 @@ export function certificateHolds(
   if (signedBy === undefined) {
     return crypto.verify('quorum', statement, proof);
   }
-  const shares = read(sharesCodec, proof) ?? [];
+  const shares = decodeOrNull(sharesCodec, proof) ?? [];
   const isQuorum = shares.length === quorum && new Set(shares.map(({ index }) => index)).size === quorum;
   return isQuorum && shares.every((share) => ownHolds(crypto, statement, share));
 }
@@ -119,7 +121,7 @@ const combinedSeals = new WeakMap<Uint8Array, Combined>();
 function combineSeals(crypto: Crypto, statement: Uint8Array, proof: Uint8Array): Combined {
   let combined = combinedSeals.get(proof);
   if (combined === undefined) {
-    const seals = (read(sharesCodec, proof) ?? []).map((share) => sealOf({ signedBy: 'voters', share }));
+    const seals = (decodeOrNull(sharesCodec, proof) ?? []).map((share) => sealOf({ signedBy: 'voters', share }));
     combined = crypto.combine('quorum', statement, seals);
     combinedSeals.set(proof, combined);
   }
@@ -159,15 +161,4 @@ function withSeal(statement: Uint8Array, seal: Uint8Array): Uint8Array {
   both.set(statement);
   both.set(seal, statement.length);
   return both;
-}
-
-function read<Value>(codec: Codec<Value>, encoded: Uint8Array): Value | null {
-  try {
-    return decode(codec, encoded);
-  } catch (thrown) {
-    if (thrown instanceof Malformed) {
-      return null;
-    }
-    throw thrown;
-  }
 }

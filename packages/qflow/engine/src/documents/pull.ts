@@ -1,4 +1,5 @@
 import type { NodeIndex } from '@qflow/ports';
+import { joinBytes } from '../codec/bytes.ts';
 import { hex, sameDigest } from '../consensus/digest.ts';
 import { greatestDocumentBytes, mergeFrom } from './merge.ts';
 import type { DocumentMessage, Listed } from './message.ts';
@@ -122,7 +123,7 @@ export function onPiece(
     return;
   }
 
-  const update = joined(fetching);
+  const update = joinBytes(fetching.pieces, fetching.size);
   const before = hexOrNull(turn, document);
   const refused = sameDigest(core.hash(update), transfer)
     ? mergeFrom(turn, { from, maker: null, document, update, takes: fetching.takes })
@@ -140,16 +141,6 @@ function giveUp(turn: DocumentTurn, from: NodeIndex, pull: Pull, document: strin
   turn.trace('document-refused', { document, from, reason });
   pull.fetching = null;
   ask(turn, from, pull);
-}
-
-function joined({ pieces, size }: Fetching): Uint8Array {
-  const update = new Uint8Array(size);
-  let offset = 0;
-  for (const piece of pieces) {
-    update.set(piece, offset);
-    offset += piece.length;
-  }
-  return update;
 }
 
 function hexOrNull({ core }: DocumentTurn, document: string): string | null {

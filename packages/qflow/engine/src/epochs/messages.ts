@@ -1,6 +1,5 @@
-import { decode, encode } from '../codec/codec.ts';
+import { decodeOrNull, encode } from '../codec/codec.ts';
 import { list } from '../codec/composites.ts';
-import { Malformed } from '../codec/malformed.ts';
 import { type Message, messageCodec } from '../consensus/messages.ts';
 import { seal } from '../consensus/sealed-block.ts';
 import type { Hash } from '../merkle/domain.ts';
@@ -15,16 +14,7 @@ export const writeClosings = (closings: readonly Closing[]): Uint8Array =>
   encode(closingsCodec, closings.slice(0, greatestClosings));
 
 /** Null when it is something else. */
-export function readClosings(bytes: Uint8Array): readonly Closing[] | null {
-  try {
-    return decode(closingsCodec, bytes);
-  } catch (thrown) {
-    if (thrown instanceof Malformed) {
-      return null;
-    }
-    throw thrown;
-  }
-}
+export const readClosings = (bytes: Uint8Array): readonly Closing[] | null => decodeOrNull(closingsCodec, bytes);
 
 /** What consensus has to hear to make the last block of its epoch final, if it holds that: the others are empty. */
 export function finalMessages(hash: Hash, { headers, certificate }: Closing): readonly Uint8Array[] {

@@ -1,4 +1,5 @@
 import type { Crypto, Sharing } from '@qflow/ports';
+import { sameBytes } from '../codec/bytes.ts';
 import type { Certificate } from '../consensus/certificate.ts';
 import { statementBytes } from '../consensus/statement.ts';
 import type { Base } from './checkpoint.ts';
@@ -17,10 +18,7 @@ export function vouchingFor(crypto: Crypto, place: Place, base: Base, sharing?: 
   const known = statementBytes(place, inherited(base));
   const { verify } = crypto;
   const make = (): Crypto['verify'] => (key, message, proof) =>
-    proof.length === 0 ? key === 'quorum' && isSame(message, known) : verify(key, message, proof);
+    proof.length === 0 ? key === 'quorum' && sameBytes(message, known) : verify(key, message, proof);
   // Nodes of one process share what they work out with the very same function.
   return { ...crypto, verify: sharing?.of(['vouched', verify, known.join()], make) ?? make() };
 }
-
-const isSame = (one: Uint8Array, other: Uint8Array): boolean =>
-  one.length === other.length && one.every((byte, place) => byte === other[place]);

@@ -1,5 +1,5 @@
 import { encode } from '../codec/codec.ts';
-import { Malformed } from '../codec/malformed.ts';
+import { Malformed, orMalformed } from '../codec/malformed.ts';
 import { checkGraph } from './check-graph.ts';
 import { type CodeStep, type Condition, end, type Flow, failure, type Step } from './flow.ts';
 import { flowBounds, greatestResources, smallestResources } from './flow-bounds.ts';
@@ -117,17 +117,13 @@ function checkPath(text: string, path: Path, note: Note): void {
 
 /** The codec bounds every text and list, so it has the last word. */
 function checkSize(flow: Flow): readonly Problem[] {
-  try {
-    const { length } = encode(flowCodec, flow);
-    return length > flowBounds.definitionBytes
-      ? [{ path: [], problem: `the definition takes ${length} bytes, more than ${flowBounds.definitionBytes}` }]
-      : [];
-  } catch (thrown) {
-    if (thrown instanceof Malformed) {
-      return [{ path: pathOf(thrown.path), problem: thrown.problem }];
-    }
-    throw thrown;
+  const bytes = orMalformed(() => encode(flowCodec, flow));
+  if (bytes instanceof Malformed) {
+    return [{ path: pathOf(bytes.path), problem: bytes.problem }];
   }
+  return bytes.length > flowBounds.definitionBytes
+    ? [{ path: [], problem: `the definition takes ${bytes.length} bytes, more than ${flowBounds.definitionBytes}` }]
+    : [];
 }
 
 /** `steps[1].id` in its parts. */

@@ -1,5 +1,5 @@
 import type { Network, NodeIndex, Ports, Timer } from '@qflow/ports';
-import { decode, encode } from '../codec/codec.ts';
+import { decode, encode, readMessage } from '../codec/codec.ts';
 import { Malformed } from '../codec/malformed.ts';
 import type { EngineConfiguration } from '../configuration.ts';
 import { flowOf } from '../ledger/execution-change.ts';
@@ -16,7 +16,7 @@ import { isOver } from './execution.ts';
 import type { ExecutorEffect, ExecutorInput } from './executor-state.ts';
 import { createExecutor, stepExecutor } from './executor-step.ts';
 import type { LegCertificates } from './leg.ts';
-import { type LegMessage, legMessageCodec } from './leg-message.ts';
+import { legMessageCodec } from './leg-message.ts';
 import { reportSteps } from './report-steps.ts';
 import { openWaitLog } from './wait-log.ts';
 
@@ -126,17 +126,11 @@ export function createExecutorDriver(parts: ExecutorDriverParts): ExecutorDriver
   };
 
   const receive = (from: number, bytes: Uint8Array): void => {
-    let message: LegMessage;
-    try {
-      if (bytes.length > greatestMessageBytes) {
-        throw new Malformed('', `${bytes.length} bytes, more than any message about a leg has`);
-      }
-      message = decode(legMessageCodec, bytes);
-    } catch (thrown) {
-      if (!(thrown instanceof Malformed)) {
-        throw thrown;
-      }
-      ports.trace.emit('bad-message', { from, reason: thrown.message, message: messageName(hash, bytes) });
+    const message = readMessage('message about a leg', greatestMessageBytes, bytes, () =>
+      decode(legMessageCodec, bytes),
+    );
+    if (message instanceof Malformed) {
+      ports.trace.emit('bad-message', { from, reason: message.message, message: messageName(hash, bytes) });
       return;
     }
     take({ type: 'message', from, message });

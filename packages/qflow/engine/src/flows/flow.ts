@@ -13,7 +13,6 @@ export interface Flow {
 }
 
 export type Step = TaskStep | ConditionStep | ParallelStep | EventTriggerStep | ModuleCallStep;
-export type StepType = Step['type'];
 /** A step whose code the sandbox runs. */
 export type CodeStep = TaskStep | ModuleCallStep;
 

@@ -1,6 +1,6 @@
 import type { AttestableOutcome, StepOrder, StepRun, Unfinished } from '@qflow/ports';
 import { encode } from '../codec/codec.ts';
-import { Malformed } from '../codec/malformed.ts';
+import { unlessMalformed } from '../codec/malformed.ts';
 import type { FlowRules } from '../rules.ts';
 import type { Execution } from './execution.ts';
 import type { CodeStep, Flow } from './flow.ts';
@@ -173,14 +173,6 @@ function settled(execution: Execution, step: CodeStep, outcome: AttestableOutcom
 
 /** Numbers take more bytes here than in the text of which the sandbox bounds the length. */
 function isSmall(step: CodeStep, outcome: StepOutcome): boolean {
-  try {
-    return (
-      encode(stepResultCodec, { cursor: 0, step: step.id, attempt: 1, outcome }).length <= executionBounds.resultBytes
-    );
-  } catch (thrown) {
-    if (thrown instanceof Malformed) {
-      return false;
-    }
-    throw thrown;
-  }
+  const bytes = unlessMalformed(() => encode(stepResultCodec, { cursor: 0, step: step.id, attempt: 1, outcome }));
+  return bytes !== null && bytes.length <= executionBounds.resultBytes;
 }

@@ -1,6 +1,5 @@
 import type { Combined, Crypto, NodeIndex, Share, VoterKeys } from '@qflow/ports';
-import { decode, encode } from '../codec/codec.ts';
-import { Malformed } from '../codec/malformed.ts';
+import { decodeOrNull, encode } from '../codec/codec.ts';
 import { greatestValidators, sharesCodec } from '../consensus/vote-codec.ts';
 import { toleratedFaults } from '../rules.ts';
 
@@ -70,13 +69,4 @@ export function areSignaturesOf(
 }
 
 /** None in a signature of the group. */
-function sharesIn(proof: Uint8Array): readonly Share[] {
-  try {
-    return decode(sharesCodec, proof);
-  } catch (thrown) {
-    if (thrown instanceof Malformed) {
-      return [];
-    }
-    throw thrown;
-  }
-}
+const sharesIn = (proof: Uint8Array): readonly Share[] => decodeOrNull(sharesCodec, proof) ?? [];

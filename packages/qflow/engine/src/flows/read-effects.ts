@@ -1,7 +1,7 @@
 import type { Json } from '@qflow/ports';
 import { encode } from '../codec/codec.ts';
 import { isList } from '../codec/json.ts';
-import { Malformed } from '../codec/malformed.ts';
+import { unlessMalformed } from '../codec/malformed.ts';
 import type { Effect } from '../ledger/effect.ts';
 import { effectsCodec } from './step-result-codec.ts';
 
@@ -17,15 +17,7 @@ export function readEffects(effects: readonly Json[]): readonly Effect[] | null 
   if (!effects.every(isEffectLike)) {
     return null;
   }
-  try {
-    encode(effectsCodec, effects);
-    return effects;
-  } catch (thrown) {
-    if (thrown instanceof Malformed) {
-      return null;
-    }
-    throw thrown;
-  }
+  return unlessMalformed(() => encode(effectsCodec, effects)) === null ? null : effects;
 }
 
 /** The right fields, whatever stands in them: the codec judges that. */

@@ -1,6 +1,6 @@
 import type { Json } from '@qflow/ports';
 import { encode } from '../codec/codec.ts';
-import { Malformed } from '../codec/malformed.ts';
+import { unlessMalformed } from '../codec/malformed.ts';
 import { type Effort, holds, sizeOf } from './condition.ts';
 import { type Cursor, type Execution, isOver, type LogLine, type StepOutput } from './execution.ts';
 import { stepOutputCodec } from './execution-codec.ts';
@@ -265,18 +265,14 @@ type Weights = Map<StepOutput, number>;
 
 /** Whether an execution can hold this output of a step beside those of the others. @param weights known so far */
 export function hasRoomFor(execution: Execution, step: string, output: Json, weights: Weights = new Map()): boolean {
-  try {
-    let bytes = 0;
-    for (const one of withOutput(execution, step, output)) {
-      const weight = weights.get(one) ?? encode(stepOutputCodec, one).length;
-      weights.set(one, weight);
-      bytes += weight;
-    }
-    return bytes <= executionBounds.outputsBytes;
-  } catch (thrown) {
-    if (thrown instanceof Malformed) {
+  let bytes = 0;
+  for (const one of withOutput(execution, step, output)) {
+    const weight = weights.get(one) ?? unlessMalformed(() => encode(stepOutputCodec, one).length);
+    if (weight === null) {
       return false;
     }
-    throw thrown;
+    weights.set(one, weight);
+    bytes += weight;
   }
+  return bytes <= executionBounds.outputsBytes;
 }

@@ -7,7 +7,7 @@ import {
   type Timer,
   type TrafficClass,
 } from '@qflow/ports';
-import { type Codec, decode, encode } from '../codec/codec.ts';
+import { type Codec, decode, encode, readMessage } from '../codec/codec.ts';
 import { Malformed } from '../codec/malformed.ts';
 import { askAgainMs, missedLinks, RetriedWrites } from '../retried-writes.ts';
 import type { GossipCore, GossipEffect, GossipInput, GossipTimer } from './gossip.ts';
@@ -189,17 +189,11 @@ export function createGossip<Asked, Record, Message, Answer extends { readonly o
   };
 
   const receive = (from: number, bytes: Uint8Array): void => {
-    let message: Message;
-    try {
-      if (bytes.length > messages.greatestBytes) {
-        throw new Malformed('', `${bytes.length} bytes, more than any message about ${logName} has`);
-      }
-      message = decode(messages.codec, bytes);
-    } catch (thrown) {
-      if (!(thrown instanceof Malformed)) {
-        throw thrown;
-      }
-      trace.emit('bad-message', { from, reason: thrown.message });
+    const message = readMessage(`message about ${logName}`, messages.greatestBytes, bytes, () =>
+      decode(messages.codec, bytes),
+    );
+    if (message instanceof Malformed) {
+      trace.emit('bad-message', { from, reason: message.message });
       return;
     }
     take({ type: 'message', from, message });

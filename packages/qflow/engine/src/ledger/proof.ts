@@ -1,7 +1,7 @@
 import type { Digest, Verifier } from '@qflow/ports';
 import { encode } from '../codec/codec.ts';
 import { optional, struct } from '../codec/composites.ts';
-import { Malformed } from '../codec/malformed.ts';
+import { Malformed, orMalformed } from '../codec/malformed.ts';
 import { fixedBytes } from '../codec/scalars.ts';
 import { sameDigest } from '../consensus/digest.ts';
 import { headerDigest } from '../consensus/sealed-block.ts';
@@ -32,15 +32,11 @@ export function verifyAnswer(
   result: Result,
   proof: AnswerProof,
 ): Verified {
-  try {
-    const flaw = findFlaw(verifier, place, request, result, proof);
-    return flaw === null ? { valid: true } : { valid: false, reason: flaw };
-  } catch (thrown) {
-    if (thrown instanceof Malformed) {
-      return { valid: false, reason: `The answer is malformed: ${thrown.message}.` };
-    }
-    throw thrown;
+  const flaw = orMalformed(() => findFlaw(verifier, place, request, result, proof));
+  if (flaw instanceof Malformed) {
+    return { valid: false, reason: `The answer is malformed: ${flaw.message}.` };
   }
+  return flaw === null ? { valid: true } : { valid: false, reason: flaw };
 }
 
 function findFlaw(

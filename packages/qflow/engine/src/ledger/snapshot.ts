@@ -1,7 +1,7 @@
 import type { Digest } from '@qflow/ports';
 import { decode, encode } from '../codec/codec.ts';
 import { list } from '../codec/composites.ts';
-import { Malformed } from '../codec/malformed.ts';
+import { Malformed, unlessMalformed } from '../codec/malformed.ts';
 import type { Outline, Piece, SnapshotForm } from '../consensus/application.ts';
 import { sameDigest } from '../consensus/digest.ts';
 import type { Hash } from '../merkle/domain.ts';
@@ -33,15 +33,11 @@ export function ledgerSnapshots(hash: Hash): SnapshotForm<LedgerState> {
     },
 
     proves(piece, bytes) {
-      try {
-        const section = sectionList[piece.section];
-        return section !== undefined && provesPart(hash, section, piece, readEntries(piece, bytes));
-      } catch (thrown) {
-        if (thrown instanceof Malformed) {
-          return false;
-        }
-        throw thrown;
-      }
+      const section = sectionList[piece.section];
+      return (
+        section !== undefined &&
+        unlessMalformed(() => provesPart(hash, section, piece, readEntries(piece, bytes))) === true
+      );
     },
 
     assemble(outline, pieces) {

@@ -1,4 +1,5 @@
 import type { Digest } from '@qflow/ports';
+import { sameBytes } from '../codec/bytes.ts';
 import { perHash } from '../recent.ts';
 import { domain, type Hash, hashOf, hashOfAll } from './domain.ts';
 
@@ -39,7 +40,7 @@ function leafAt<Value>(map: MerkleMap<Value>, path: Digest): Leaf<Value> | undef
   let node = map;
   for (let depth = 0; node !== null; depth += 1) {
     if (node.path !== null) {
-      return isSamePath(node.path, path) ? node : undefined;
+      return sameBytes(node.path, path) ? node : undefined;
     }
     const bit = 1 << digitOf(path, depth);
     if ((node.digits & bit) === 0) {
@@ -113,7 +114,7 @@ function setBelow<Value>(
   depth: number,
 ): Leaf<Value> | Branch<Value> {
   if (node.path !== null) {
-    return isSamePath(node.path, leaf.path) ? leaf : divide(node, leaf, depth);
+    return sameBytes(node.path, leaf.path) ? leaf : divide(node, leaf, depth);
   }
   const bit = 1 << digitOf(leaf.path, depth);
   const place = countBits(node.digits & (bit - 1));
@@ -139,7 +140,7 @@ function divide<Value>(one: Leaf<Value>, other: Leaf<Value>, depth: number): Bra
 
 function removeBelow<Value>(node: Leaf<Value> | Branch<Value>, path: Digest, depth: number): MerkleMap<Value> {
   if (node.path !== null) {
-    return isSamePath(node.path, path) ? null : node;
+    return sameBytes(node.path, path) ? null : node;
   }
   const bit = 1 << digitOf(path, depth);
   const place = countBits(node.digits & (bit - 1));
@@ -187,16 +188,4 @@ function countBits(bits: number): number {
   pairs = (pairs & 0x3333) + ((pairs >>> 2) & 0x3333);
   pairs = (pairs + (pairs >>> 4)) & 0x0f0f;
   return (pairs + (pairs >>> 8)) & 0x1f;
-}
-
-function isSamePath(one: Digest, other: Digest): boolean {
-  if (one === other) {
-    return true;
-  }
-  for (let index = 0; index < one.length; index += 1) {
-    if (one[index] !== other[index]) {
-      return false;
-    }
-  }
-  return one.length === other.length;
 }

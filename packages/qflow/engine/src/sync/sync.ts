@@ -1,12 +1,12 @@
 import type { Digest, NodeIndex } from '@qflow/ports';
-import { Malformed } from '../codec/malformed.ts';
+import { unlessMalformed } from '../codec/malformed.ts';
 import type { Piece } from '../consensus/application.ts';
 import { hex, sameDigest } from '../consensus/digest.ts';
 import { isCatchingUp } from '../consensus/pending-work.ts';
 import { headerDigest } from '../consensus/sealed-block.ts';
 import type { Core } from '../consensus/state.ts';
 import { badMessage, trace } from '../consensus/trace.ts';
-import { install, installedBlock, type Restored, restore } from './install.ts';
+import { install, installedBlock, restore } from './install.ts';
 import { type GivenPiece, greatestChunkPieces, type Manifest } from './manifest.ts';
 import { nameOf } from './serve.ts';
 import { type Asked, type SyncTarget, targetOf } from './syncing.ts';
@@ -288,7 +288,7 @@ export function finishWhenWhole<State>(core: Core<State>, target: SyncTarget): v
   if (manifest === null || target.have < manifest.outline.length) {
     return;
   }
-  const restored = restoreOrNull(core, manifest, target);
+  const restored = unlessMalformed(() => restore(core, manifest, target.contents));
   if (restored === null || !core.rules.takesSnapshot({ complete: true, proved: restored.proved })) {
     giveUp(core, target, 'what was put together is not the certified state');
     return;
@@ -301,17 +301,6 @@ export function finishWhenWhole<State>(core: Core<State>, target: SyncTarget): v
   core.effects.push({ type: 'installed', head: core.head });
   trace(core, 'sync-finished', { height: target.height, pieces: manifest.outline.length });
   trace(core, 'finalized', installedBlock(core));
-}
-
-function restoreOrNull<State>(core: Core<State>, manifest: Manifest, { contents }: SyncTarget): Restored<State> | null {
-  try {
-    return restore(core, manifest, contents);
-  } catch (thrown) {
-    if (thrown instanceof Malformed) {
-      return null;
-    }
-    throw thrown;
-  }
 }
 
 const pieceKey = (piece: Piece): string => `${nameOf(piece)}/${hex(piece.digest)}`;

@@ -34,8 +34,6 @@ export interface SyncTarget extends Offer {
   readonly without: Set<NodeIndex>;
   /** How often in a row a peer was asked for the manifest and did not answer. */
   readonly misses: Map<NodeIndex, number>;
-  /** Told when it was begun in an earlier life. */
-  isResumed: boolean;
 }
 
 export interface Asked {
@@ -62,5 +60,4 @@ export const targetOf = ({ height, digest }: Offer, offeredBy: NodeIndex | null 
   asked: new Map(),
   without: new Set(),
   misses: new Map(),
-  isResumed: false,
 });

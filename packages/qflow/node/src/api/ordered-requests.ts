@@ -8,6 +8,7 @@ import {
   Malformed,
   type Node,
   type Operation,
+  orMalformed,
   type Request,
 } from '@qflow/engine';
 import type { Context } from 'hono';
@@ -170,13 +171,8 @@ export function orderedRequests(
 
 /** Names the field for which a request has no form; null when it has one. */
 function outOfBounds(request: Request): ApiError | null {
-  try {
-    encodeRequest(request);
-    return null;
-  } catch (error) {
-    if (error instanceof Malformed) {
-      return badInput({ path: error.path.replace(/^operation\./, ''), message: error.problem });
-    }
-    throw error;
-  }
+  const bytes = orMalformed(() => encodeRequest(request));
+  return bytes instanceof Malformed
+    ? badInput({ path: bytes.path.replace(/^operation\./, ''), message: bytes.problem })
+    : null;
 }

@@ -1,3 +1,4 @@
+import { joinBytes } from '@qflow/engine';
 import { greatestBulkInFlight } from '@qflow/ports';
 
 /** So many bytes are acknowledged together: often enough that the sender never has to wait for more. */
@@ -33,7 +34,7 @@ export function pieceReader(
     }
     pieces.push(payload);
     if (kind === 'last-piece') {
-      const message = pieces.length === 1 ? payload : joined(pieces, size);
+      const message = pieces.length === 1 ? payload : joinBytes(pieces, size);
       pieces = [];
       size = 0;
       onMessage(message);
@@ -49,14 +50,4 @@ function numberIn4Bytes(value: number): Uint8Array {
   const bytes = Buffer.alloc(4);
   bytes.writeUInt32BE(value);
   return bytes;
-}
-
-function joined(pieces: readonly Uint8Array[], size: number): Uint8Array {
-  const whole = new Uint8Array(size);
-  let offset = 0;
-  for (const piece of pieces) {
-    whole.set(piece, offset);
-    offset += piece.length;
-  }
-  return whole;
 }

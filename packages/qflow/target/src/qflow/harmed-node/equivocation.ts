@@ -1,5 +1,6 @@
 import {
   createLedger,
+  decodeOrNull,
   encode,
   type Message,
   messageCodec,
@@ -11,7 +12,6 @@ import {
 } from '@qflow/engine';
 import type { Crypto, Digest, NodeIndex } from '@qflow/ports';
 import { drawsOf, unit } from './draws.ts';
-import { readMessage } from './read-message.ts';
 import type { Place } from './spoiling.ts';
 import type { Tampered } from './tampering.ts';
 
@@ -111,14 +111,14 @@ export function equivocation(crypto: Crypto, place: Place): Equivocation {
 
   return {
     hear(bytes) {
-      const message = readMessage(codec, bytes);
+      const message = decodeOrNull(codec, bytes);
       if (message?.type === 'propose' || message?.type === 'ahead') {
         learn(message.block);
       }
     },
 
     backing(from, bytes, { seed }) {
-      const message = readMessage(codec, bytes);
+      const message = decodeOrNull(codec, bytes);
       if (message?.type !== 'vote' && message?.type !== 'propose') {
         return null;
       }
@@ -134,7 +134,7 @@ export function equivocation(crypto: Crypto, place: Place): Equivocation {
     },
 
     contrary(to, bytes, { equivocate, seed }) {
-      const message = readMessage(codec, bytes);
+      const message = decodeOrNull(codec, bytes);
       if (message?.type !== 'propose' && message?.type !== 'ahead' && message?.type !== 'vote') {
         return null;
       }

@@ -1,6 +1,5 @@
-import { encode, encodeRequest, messageCodec, type Vote } from '@qflow/engine';
+import { decodeOrNull, encode, encodeRequest, messageCodec, type Vote } from '@qflow/engine';
 import type { Digest } from '@qflow/ports';
-import { readMessage } from './read-message.ts';
 import type { Tampered } from './tampering.ts';
 
 /** Accusations of honest nodes, made of what they have really signed. */
@@ -23,7 +22,7 @@ export function framing(hash: (bytes: Uint8Array) => Digest): Framing {
   return {
     view,
     hear(bytes) {
-      const message = readMessage(codec, bytes);
+      const message = decodeOrNull(codec, bytes);
       if (message?.type === 'vote') votes = [...votes.slice(1 - greatestKept), message.vote];
     },
     accusation(draw) {

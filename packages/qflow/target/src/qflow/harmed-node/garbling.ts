@@ -2,17 +2,17 @@ import {
   blockMessageCodec,
   type Certificate,
   type Codec,
+  decodeOrNull,
   encode,
   joined,
   legMessageCodec,
-  Malformed,
   messageCodec,
   signVote,
   statementBytes,
   toleratedFaults,
+  unlessMalformed,
 } from '@qflow/engine';
 import type { Crypto } from '@qflow/ports';
-import { readMessage } from './read-message.ts';
 import type { Place } from './spoiling.ts';
 import { claimsOf, forge, type Tampered } from './tampering.ts';
 
@@ -33,8 +33,8 @@ type Path = readonly (string | number)[];
  */
 export function garbled(signer: Signer, bytes: Uint8Array, draw: () => number): Tampered | null {
   const codecs = [messageCodec(signer.keys.hash), legMessageCodec, blockMessageCodec] as readonly Codec<Said>[];
-  const codec = codecs.find((one) => readMessage(one, bytes) !== null);
-  const said = codec && readMessage(codec, bytes);
+  const codec = codecs.find((one) => decodeOrNull(one, bytes) !== null);
+  const said = codec && decodeOrNull(codec, bytes);
   // With another name in it, a request is that of another client, which anybody may be.
   if (!said || said.type === 'submit') return null;
   const parts = partsOf(said, []);
@@ -45,18 +45,13 @@ export function garbled(signer: Signer, bytes: Uint8Array, draw: () => number): 
   const [path, part] = alike[draw() % Math.max(1, alike.length)] ?? [];
   if (path === undefined) return null;
   const other = isCertificate(part) ? signedAlone(signer, forge(part), draw()) : changed(part, draw());
-  try {
-    return {
-      bytes: encode(codec, withPart(said, path, other) as Said),
-      type: said.type ?? 'leg',
-      how: 'part',
-      shows: 'perhaps',
-      ...(isCertificate(other) ? { claims: claimsOf(other) } : {}),
-    };
-  } catch (thrown) {
-    if (thrown instanceof Malformed) return null;
-    throw thrown;
-  }
+  return unlessMalformed(() => ({
+    bytes: encode(codec, withPart(said, path, other) as Said),
+    type: said.type ?? 'leg',
+    how: 'part',
+    shows: 'perhaps',
+    ...(isCertificate(other) ? { claims: claimsOf(other) } : {}),
+  }));
 }
 
 const fieldOf = ([path]: readonly [Path, unknown]): string =>

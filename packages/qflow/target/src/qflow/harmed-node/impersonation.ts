@@ -1,14 +1,14 @@
 import {
+  decodeOrNull,
   decodeRequest,
   encode,
   encodeRequest,
-  Malformed,
   messageCodec,
   type Operation,
   type Request,
+  unlessMalformed,
 } from '@qflow/engine';
 import type { Digest } from '@qflow/ports';
-import { readMessage } from './read-message.ts';
 import type { Tampered } from './tampering.ts';
 
 /** Requests in the names of clients that a node has heard of. */
@@ -30,7 +30,7 @@ export function impersonation(hash: (bytes: Uint8Array) => Digest): Impersonatio
   let heard: readonly Request[] = [];
   return {
     hear(bytes) {
-      const message = readMessage(codec, bytes);
+      const message = decodeOrNull(codec, bytes);
       if (message?.type === 'submit') {
         const signed = message.requests.map(requestIn).filter((request) => request?.signature !== undefined);
         heard = [...heard, ...(signed as Request[])].slice(-greatestKept);
@@ -58,13 +58,4 @@ export function impersonation(hash: (bytes: Uint8Array) => Digest): Impersonatio
 const otherOperation = (operation: Operation, drawn: number): Operation =>
   'key' in operation ? { kind: 'write', key: operation.key, value: `forged ${drawn}` } : operation;
 
-function requestIn(bytes: Uint8Array): Request | null {
-  try {
-    return decodeRequest(bytes);
-  } catch (thrown) {
-    if (thrown instanceof Malformed) {
-      return null;
-    }
-    throw thrown;
-  }
-}
+const requestIn = (bytes: Uint8Array): Request | null => unlessMalformed(() => decodeRequest(bytes));

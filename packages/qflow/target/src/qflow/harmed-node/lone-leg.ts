@@ -1,6 +1,5 @@
-import { encode, type LegShare, legMessageCodec, toleratedFaults } from '@qflow/engine';
+import { decodeOrNull, encode, type LegShare, legMessageCodec, toleratedFaults } from '@qflow/engine';
 import type { Crypto, NodeIndex, VoterKeys } from '@qflow/ports';
-import { readMessage } from './read-message.ts';
 
 /**
  * What a node would hear if f of these peers had signed what it is about to tell them of a leg of a flow: its own share under their
@@ -19,7 +18,7 @@ export function confirmationsOf(
       }));
 }
 
-export const legShareIn = (message: Uint8Array): LegShare | null => readMessage(legMessageCodec, message);
+export const legShareIn = (message: Uint8Array): LegShare | null => decodeOrNull(legMessageCodec, message);
 
 /** Takes such shares for signatures of executors: the engine behind it hands in alone what takes f + 1 of them. */
 export const gullible = (crypto: Crypto, self: NodeIndex, isLying: () => boolean): Crypto => ({

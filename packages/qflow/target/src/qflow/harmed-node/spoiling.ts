@@ -1,6 +1,5 @@
-import { encode, messageCodec, signVote, statementBytes, type Vote } from '@qflow/engine';
+import { decodeOrNull, encode, messageCodec, signVote, statementBytes, type Vote } from '@qflow/engine';
 import type { Crypto } from '@qflow/ports';
-import { readMessage } from './read-message.ts';
 import type { Tampered } from './tampering.ts';
 
 /** What its signatures are for: those of this cluster in this generation. */
@@ -16,7 +15,7 @@ export interface Place {
  */
 export function spoiled(crypto: Crypto, place: Place, bytes: Uint8Array, drawn: number): Tampered | null {
   const codec = messageCodec(crypto.hash);
-  const message = readMessage(codec, bytes);
+  const message = decodeOrNull(codec, bytes);
   if (message?.type !== 'vote' && message?.type !== 'propose') {
     return null;
   }

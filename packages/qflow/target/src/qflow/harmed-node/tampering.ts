@@ -1,13 +1,13 @@
 import {
   type BlockMessage,
   type Certificate,
+  decodeOrNull,
   encode,
   type Message,
   messageCodec,
   type SealedBlock,
 } from '@qflow/engine';
 import type { Digest, Json } from '@qflow/ports';
-import { readMessage } from './read-message.ts';
 
 /** A message as a Byzantine node sends it instead of the one that it was told to send. */
 export interface Tampered {
@@ -50,7 +50,7 @@ const farAheadViews = 10_000;
  */
 export function tampered(hash: (bytes: Uint8Array) => Digest, bytes: Uint8Array, drawn: number): Tampered | null {
   const codec = messageCodec(hash);
-  const message = readMessage(codec, bytes);
+  const message = decodeOrNull(codec, bytes);
   if (message === null) {
     return null;
   }
