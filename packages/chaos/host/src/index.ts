@@ -36,7 +36,7 @@ export {
   stateOf,
   whyIdentitiesAreUnknown,
 } from './processes/identity.ts';
-export { causeIn, endOfOutput, followOutput, lastLinesOf } from './processes/last-words.ts';
+export { followOutput, lastLinesOf } from './processes/last-words.ts';
 export { type Launch, settle, standingFor, startService } from './processes/launch.ts';
 export { LogFile, type MaskLog } from './processes/log-file.ts';
 export { isLauncher, mainProcessesOf } from './processes/main-processes.ts';
@@ -98,7 +98,7 @@ export { isIdentity, privateDirectoryOf, readRunRecords, removeRunRecord, writeR
 export { removeSharedMemory } from './undo/shared-memory.ts';
 export { stateDirectory, whyStateIsUnwritable } from './undo/state-directory.ts';
 export { openSyncedLines, readLines } from './undo/synced-lines.ts';
-export { isProcessUndo, type ProcessUndo, undoProcess } from './undo/undo-executors.ts';
+export { type ProcessUndo, undoProcess } from './undo/undo-executors.ts';
 export {
   openUndoJournal,
   type ReadUndoJournal,

@@ -1,17 +1,2 @@
 export { type JobFlags, jobFlagForms, printJob } from './commands/job.ts';
-export { type Discovery, discover, type KubernetesOptions } from './environment/discover.ts';
-export { deletePod, evictPod, keepDown, partitionZone, rollingRestart } from './environment/faults.ts';
-export { Kubectl } from './environment/kubectl.ts';
-export { kubernetes } from './environment/kubernetes.ts';
-export { haltIn, haltNamespace, readLease, resumeNamespace } from './environment/lease.ts';
-export { readManifests } from './environment/manifests.ts';
-export { restartMetrics } from './environment/metrics.ts';
-export { type ApiObject, NEVER_READY } from './environment/objects.ts';
-export { leftoversIn, namespacesOf } from './environment/recover.ts';
-export { refusalIn } from './environment/refusals.ts';
-export { rightsIn, rightToCreate, roleOf } from './environment/rights.ts';
-export { parseSelector } from './environment/selector.ts';
-export { securityContextOf } from './environment/sidecars.ts';
-export { Site, siteOf } from './environment/site.ts';
-export type { Workload } from './environment/workloads.ts';
 export { kubernetesPlugin } from './plugin.ts';

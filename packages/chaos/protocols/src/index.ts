@@ -2,14 +2,13 @@ export { protocolNamed, protocols, traitsOf, whyUndecoded } from './catalogue.ts
 export { decode } from './decode.ts';
 export { ORIGIN_HEADER } from './http/grammar.ts';
 export { fieldsOf } from './http/ids.ts';
-export { keyAmong, topLevelFieldsOf } from './http/keys.ts';
+export { keyAmong } from './http/keys.ts';
 export { safeMethods } from './http/trace.ts';
-export { isUndo } from './http/undo.ts';
 export { mongodbAdminCommand } from './mongodb/admin-command.ts';
 export { purposeOfResponse } from './packets.ts';
-export type { Traits } from './protocol.ts';
 export { connectToRedis, type RedisClient, type Reply as RedisReply } from './redis/client.ts';
-export { CallLog, type LoggedCall } from './wire/call-log.ts';
+export type { LoggedCall } from './wire/call-log.ts';
+export { CallLog } from './wire/call-log.ts';
 export { lossShares } from './wire/response-loss.ts';
 export { type Decoder, Session } from './wire/session.ts';
 export { isId } from './wire/shape.ts';

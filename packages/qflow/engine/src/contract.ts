@@ -3,6 +3,7 @@ import type { KeepAnswer, ReadAnswer } from './blocks/block.ts';
 import type { EngineConfiguration } from './configuration.ts';
 import type { DocumentAnswer, DocumentChange, DocumentEntry } from './documents/document.ts';
 import type { PublishAnswer } from './events/event.ts';
+import type { FlowEntry } from './flows/entries.ts';
 import type { Execution, ExecutionStatus } from './flows/execution.ts';
 import type { Flow } from './flows/flow.ts';
 import type { Answer } from './ledger/answer.ts';
@@ -209,12 +210,7 @@ export interface FlowsView {
   underWay(): number;
 }
 
-export interface FlowSummary {
-  readonly id: string;
-  readonly owner: string;
-  /** Oldest first. */
-  readonly versions: readonly string[];
-}
+export type FlowSummary = FlowEntry;
 
 export interface ExecutionSummary {
   readonly id: string;

@@ -1,4 +1,11 @@
-import { corePlugin, type Plugin, Registry } from '@qflow/core';
+import {
+  faultCatalogue as coreFaults,
+  corePlugin,
+  type Fault,
+  type FaultData,
+  type Plugin,
+  Registry,
+} from '@qflow/core';
 import { qflowFaults } from './faults/catalogue.ts';
 import { drawLasting } from './generators/permanent-fault.ts';
 import { procedures } from './generators/procedures.ts';
@@ -23,3 +30,8 @@ export const qflowParts: Plugin = {
 
 /** The parts that a scenario of Qflow can name. */
 export const qflowRegistry = new Registry([corePlugin, qflowParts]);
+
+export const faultCatalogue: typeof coreFaults & typeof qflowFaults = { ...coreFaults, ...qflowFaults };
+
+/** The fault that this data stands for. @throws Misuse when it is none */
+export const faultFrom = (data: FaultData): Fault => qflowRegistry.fault(data);

@@ -1,6 +1,6 @@
-import { worldsOfCorpus } from '@qflow/core';
+import { configured, worldsOfCorpus } from '@qflow/core';
 import { simulation } from '@qflow/environments';
-import { configured } from '@qflow/plugin';
+import { qflowRegistry as registry } from '@qflow/plugin';
 import { anythingAtOnce } from '@qflow/suites';
 import { qflow } from '@qflow/targets';
 import { expect, test } from 'vitest';
@@ -12,7 +12,7 @@ const worlds = worldsOfCorpus(await target.corpus?.(), 'the corpus of Qflow');
 test('each world in the corpus of Qflow is a swarm run whose faults and knobs still exist', () => {
   expect(new Set(worlds.map(({ experiment }) => experiment))).toEqual(new Set([anythingAtOnce.name]));
   for (const { configuration } of worlds) {
-    expect(configured(anythingAtOnce, configuration).timeline).toHaveLength(configuration.timeline.length);
+    expect(configured(anythingAtOnce, configuration, registry).timeline).toHaveLength(configuration.timeline.length);
     expect(target.knobs).toEqual(expect.arrayContaining(Object.keys(configuration.conditions?.limits.knobs ?? {})));
   }
 });
@@ -20,7 +20,7 @@ test('each world in the corpus of Qflow is a swarm run whose faults and knobs st
 // `.ci/long explore` runs them all.
 test.each([0, 1])('world %i of that corpus passes', async (place) => {
   const { seed, configuration } = worlds[place]!;
-  const experiment = configured(anythingAtOnce, configuration);
+  const experiment = configured(anythingAtOnce, configuration, registry);
 
   const { result } = await runOnce({ experiment, environment: simulation(), target, seed });
 

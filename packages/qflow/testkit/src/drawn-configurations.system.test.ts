@@ -1,6 +1,6 @@
-import { ChaosTestRunner, type Experiment, type RunConfiguration, settingsSchema } from '@qflow/core';
+import { ChaosTestRunner, configured, draw, type Experiment, type RunConfiguration, settingsSchema } from '@qflow/core';
 import { createRandom, simulation } from '@qflow/environments';
-import { configured, draw } from '@qflow/plugin';
+import { qflowRegistry as registry } from '@qflow/plugin';
 import { experimentCatalogue } from '@qflow/suites';
 import { qflow } from '@qflow/targets';
 import { expect, test } from 'vitest';
@@ -19,7 +19,7 @@ const withoutRoom = [
 ];
 
 const drawn = (experiment: Experiment): readonly RunConfiguration[] =>
-  seeds.map((seed) => draw({ experiment, target, settings, random: createRandom(seed) }));
+  seeds.map((seed) => draw({ registry, experiment, target, settings, random: createRandom(seed) }));
 
 const whyNot = (experiment: Experiment): Promise<string | null> =>
   new ChaosTestRunner({ environment, target, settings, seed: 1, runId: 'drawn' }).unrunnable(experiment);
@@ -35,7 +35,7 @@ test.each(experimentCatalogue)(
 
     // What does not run here as it is written does not run here in any other way either.
     if ((await whyNot(experiment)) !== null) return;
-    const obstacles = await Promise.all(configurations.map((one) => whyNot(configured(experiment, one))));
+    const obstacles = await Promise.all(configurations.map((one) => whyNot(configured(experiment, one, registry))));
     expect(obstacles.filter((why) => why !== null)).toEqual([]);
   },
 );

@@ -1,7 +1,9 @@
 import { consistentVotes } from '@qflow/checkers';
 import {
   at,
+  configured,
   crash,
+  draw,
   experiment,
   explicitTimeline,
   type FailureKind,
@@ -18,7 +20,7 @@ import {
   when,
 } from '@qflow/core';
 import { createRandom, simulation } from '@qflow/environments';
-import { configured, draw } from '@qflow/plugin';
+import { qflowRegistry as registry } from '@qflow/plugin';
 import { expect, test } from 'vitest';
 import { brokenQflow } from './broken-node/target.ts';
 import { runOnce } from './detection/run.ts';
@@ -47,14 +49,15 @@ const target = brokenQflow('votes-not-durable');
 const settings = settingsSchema.parse({});
 
 async function runWith(configuration: RunConfiguration, seed: number) {
-  return (await runOnce({ experiment: configured(written, configuration), environment: simulation(), target, seed }))
-    .result;
+  return (
+    await runOnce({ experiment: configured(written, configuration, registry), environment: simulation(), target, seed })
+  ).result;
 }
 
 /** The first seed whose drawn world shows the bug. */
 async function firstFailure() {
   for (let seed = 1; seed <= 20; seed += 1) {
-    const configuration = draw({ experiment: written, target, settings, random: createRandom(seed) });
+    const configuration = draw({ registry, experiment: written, target, settings, random: createRandom(seed) });
     const result = await runWith(configuration, seed);
     const failure = failureOf(result);
     if (failure !== null) {

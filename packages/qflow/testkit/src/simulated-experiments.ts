@@ -1,6 +1,6 @@
-import { type Experiment, misfit, settingsSchema } from '@qflow/core';
+import { configured, draw, type Experiment, misfit, settingsSchema } from '@qflow/core';
 import { createRandom, simulation } from '@qflow/environments';
-import { configured, draw } from '@qflow/plugin';
+import { qflowRegistry as registry } from '@qflow/plugin';
 import { experimentCatalogue } from '@qflow/suites';
 import { qflow } from '@qflow/targets';
 
@@ -15,5 +15,6 @@ export const unsimulatedExperiments: readonly Experiment[] = experimentCatalogue
 export const drawnBy = (seed: number, experiment: Experiment): Experiment =>
   configured(
     experiment,
-    draw({ experiment, target: qflow(), settings: settingsSchema.parse({}), random: createRandom(seed) }),
+    draw({ registry, experiment, target: qflow(), settings: settingsSchema.parse({}), random: createRandom(seed) }),
+    registry,
   );

@@ -1,7 +1,7 @@
 import { type HistoryEvent, isFaultEvent, isNodeEvent, isOperation } from '@qflow/checkers';
-import { crash, type Experiment, experiment, plainConfiguration, rareEvent, when } from '@qflow/core';
+import { configured, crash, type Experiment, experiment, plainConfiguration, rareEvent, when } from '@qflow/core';
 import { simulation } from '@qflow/environments';
-import { configured } from '@qflow/plugin';
+import { qflowRegistry as registry } from '@qflow/plugin';
 import { anythingAtOnce } from '@qflow/suites';
 import { qflow } from '@qflow/targets';
 import { expect, test } from 'vitest';
@@ -51,16 +51,20 @@ test.each(seeds)(
   async (seed) => {
     const fault = { kind: 'latency', nodes: 'all', delayMs: 350, jitterMs: 50 };
     const limits = { linkQueueBytes: null, horizon: 0, knobs: { viewTimeoutMs: 0.1, restMs: 0.8, blockIntervalMs: 1 } };
-    const permanentFault = configured(anythingAtOnce, {
-      ...plainConfiguration(anythingAtOnce),
-      conditions: { link: null, limits, machines: [], disks: [], clocks: [] },
-      harmMs: 4_000,
-      timeline: [{ label: null, starts: { atMs: 0 }, fault, lastsMs: null, repeats: null }],
-      siege: { asksForMs: 4_000 },
-      endsQuietly: true,
-      isOutage: true,
-      isTimed: false,
-    });
+    const permanentFault = configured(
+      anythingAtOnce,
+      {
+        ...plainConfiguration(anythingAtOnce),
+        conditions: { link: null, limits, machines: [], disks: [], clocks: [] },
+        harmMs: 4_000,
+        timeline: [{ label: null, starts: { atMs: 0 }, fault, lastsMs: null, repeats: null }],
+        siege: { asksForMs: 4_000 },
+        endsQuietly: true,
+        isOutage: true,
+        isTimed: false,
+      },
+      registry,
+    );
     const events: HistoryEvent[] = [];
     const historyEvent = (event: HistoryEvent): void => void events.push(event);
 

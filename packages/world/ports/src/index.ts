@@ -17,9 +17,7 @@ export type { Ports } from './ports.ts';
 export type { Random } from './random.ts';
 export type {
   AttestableOutcome,
-  HostError,
   Sandbox,
-  StepCode,
   StepLimit,
   StepLimits,
   StepOrder,

@@ -1,5 +1,6 @@
 import type { Checker } from '../checker.ts';
 import { FINAL_READS } from '../durability/no-lost-writes.ts';
+import { countWhile } from '../history/count-while.ts';
 import type { Operation } from '../history/operations.ts';
 import { linesOf, operations } from '../history/operations.ts';
 import { fail, inconclusive, pass } from '../verdict.ts';
@@ -67,22 +68,11 @@ function bounds(begun: readonly Change[], ended: readonly Change[], pick: (one: 
   const sums = (changes: readonly Change[], of: (size: number) => number) => {
     const running = [0];
     for (const { size } of changes) running.push(running[running.length - 1]! + of(size));
-    return (before: number) => running[countBefore(changes, before)]!;
+    return (before: number) => running[countWhile(changes, ({ at }) => at < before)]!;
   };
   const surely = sums(ended, (size) => size);
   const may = sums(begun, (size) => pick(size, 0));
   const alreadySure = sums(ended, (size) => pick(size, 0));
   return ({ invokedAt, completedAt }: Operation): number =>
     surely(invokedAt) + may(completedAt) - alreadySure(invokedAt);
-}
-
-function countBefore(changes: readonly Change[], before: number): number {
-  let low = 0;
-  let high = changes.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (changes[middle]!.at < before) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

@@ -1,6 +1,7 @@
 import type { Budget } from '../budget/budget.ts';
 import { type TimeLimit, timeLimitOf } from '../budget/time-limit.ts';
 import type { Checker } from '../checker.ts';
+import { countWhile } from '../history/count-while.ts';
 import type { Json } from '../history/history.ts';
 import { givenBy, linesOf, type Operation } from '../history/operations.ts';
 import { fail, gaveUp, pass } from '../verdict.ts';
@@ -84,7 +85,7 @@ function judge(all: readonly Operation[], linearizable: boolean, timeLimit: Time
       lastSeenAt = Math.max(lastSeenAt, invokedAt);
       if (invokedAt > thereAt) met += 1;
     }
-    const isWhole = met === reads.length - firstAfter(reads, thereAt);
+    const isWhole = met === reads.length - countWhile(reads, ({ invokedAt }) => invokedAt <= thereAt);
     const missing = isWhole ? [] : reads.filter((read) => read.invokedAt > thereAt && !contents.get(read)!.has(name));
     const [add] = adds;
     const lost = missing.find((read) => read.invokedAt > lastSeenAt);
@@ -100,18 +101,6 @@ function judge(all: readonly Operation[], linearizable: boolean, timeLimit: Time
     else counts.neverRead += 1;
   }
   return counts.stable + counts.stale === 0 ? { silent: 'no element was ever read' } : pass([counts]);
-}
-
-/** How many of the reads began before a position. */
-function firstAfter(reads: readonly Operation[], position: number): number {
-  let low = 0;
-  let high = reads.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (reads[middle]!.invokedAt <= position) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }
 
 /** Who finds no set at all finds an empty one. */

@@ -1,5 +1,6 @@
 import { named } from '../evidence/named.ts';
 import { short } from '../evidence/short.ts';
+import { countWhile } from '../history/count-while.ts';
 import type { Json } from '../history/history.ts';
 import type { Operation } from '../history/operations.ts';
 import { keyOf, type ValueKey } from '../history/value-key.ts';
@@ -61,7 +62,7 @@ export function wrongRead(
     }
     if (read.found === undefined || !Number.isFinite(endOf(read))) continue;
     const { isInitial, writes, latest, replacedBy } = entryOf(read.found);
-    const source = latest[countBefore(writes, endOf(read)) - 1];
+    const source = latest[countWhile(writes, (write) => beginOf(write) < endOf(read)) - 1];
     if (source === undefined && !isInitial) return unwritten(read, writes[0], lastWrite);
 
     const newer = last !== undefined && keyOf(heldAt(last)) === keyOf(read.found) ? lastOther : last;
@@ -136,15 +137,4 @@ function valuesOf(accesses: readonly Access[], ended: readonly Access[], initial
     if (hasOneSource && (old.replacedBy === undefined || isLater(old.replacedBy, access))) old.replacedBy = access;
   }
   return entryOf;
-}
-
-/** How many of the writes began before a position. */
-function countBefore(writes: readonly Access[], position: number): number {
-  let [low, high] = [0, writes.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (beginOf(writes[middle]!) < position) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

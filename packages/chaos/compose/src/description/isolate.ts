@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { statSync } from 'node:fs';
 import type { ComposeProject } from '@qflow/core';
+import { tried } from '@qflow/host/child';
 import type { Model, ModelService } from './model.ts';
 import type { ComposeDescription } from './schema.ts';
 
@@ -101,11 +102,7 @@ export function isolate(model: Model, entry: ComposeDescription['entry']): Isola
 /** Sockets, devices and the machine's own trees cannot be copied. */
 function isOfSystem(path: string): boolean {
   if (/^\/(tmp|var|usr)?$|^\/(dev|proc|sys|run|var\/run|var\/lib\/docker)(\/|$)/.test(path)) return true;
-  try {
-    return statSync(path).isSocket();
-  } catch {
-    return false;
-  }
+  return tried(() => statSync(path).isSocket()) ?? false;
 }
 
 function refuseOutsiders(

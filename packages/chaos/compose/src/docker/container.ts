@@ -1,6 +1,6 @@
 import { type ClusterNode, type ProcessIdentity, quoteOutput } from '@qflow/core';
-import { serialQueue } from '@qflow/environments/containers/agent';
 import { hostClock } from '@qflow/host';
+import { serialQueue } from '@qflow/host/child';
 import { type Inspection, inspect, stateOf } from './inspection.ts';
 import { jobHint, type Site } from './project.ts';
 

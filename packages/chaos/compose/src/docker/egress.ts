@@ -1,6 +1,6 @@
 import type { ComposeProject, EgressControl, UnnamedAddress } from '@qflow/core';
 import type { ContainerLinks, ContainerNetwork } from '@qflow/environments/containers';
-import { serialQueue } from '@qflow/environments/containers/agent';
+import { serialQueue } from '@qflow/host/child';
 import type { Gateway } from './gateway.ts';
 
 const MAX_ADDRESSES = 1_024;

@@ -1,4 +1,3 @@
 export { environmentCompliance } from './environment-compliance.ts';
 export { fakeTarget } from './fake-target.ts';
 export { linkCompliance } from './link-compliance.ts';
-export { type LiveEvent, type LiveHistory, liveHistory } from './live-history.ts';

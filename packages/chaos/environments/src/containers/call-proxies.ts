@@ -1,6 +1,6 @@
 import type { Call, DirectedLink, Service } from '@qflow/core';
 import { hostClock } from '@qflow/host';
-import { serialQueue } from './agent/serve.ts';
+import { serialQueue } from '@qflow/host/child';
 import { callingPairs } from './container-calls.ts';
 import type { ContainerLinks, ContainerNetwork } from './container-links.ts';
 import { type CallerTap, jointTap } from './joint-tap.ts';

@@ -3,6 +3,7 @@ import type { Client, Cluster, ProcessIdentity, ResidueFinding } from '@qflow/co
 import { hostClock, readHost } from '@qflow/host';
 import { createRandom } from '@qflow/simulation';
 import { fileServersOf } from '../disks/volume-control.ts';
+import { nodeNamed } from '../node-named.ts';
 import { type DeployedNodes, observeAt } from './deployed-nodes.ts';
 import { egressControl } from './egress/egress-control.ts';
 import { faultControls } from './fault-controls.ts';
@@ -20,13 +21,7 @@ export function deployedCluster(infrastructure: Infrastructure, deployed: Deploy
   const client = clientsOf(infrastructure, nodes);
   const helpers = helperPrograms(prepared, mark, (process) => journal.registerEnd(process));
   const controls = faultControls(infrastructure, deployed, { client, startHelper: helpers.startHelper });
-  const byName = (name: string): NodeProcess => {
-    const found = nodes.find(({ node }) => node.name === name);
-    if (found === undefined) {
-      throw new Error(`There is no node "${name}" in this cluster of ${size}`);
-    }
-    return found;
-  };
+  const byName = (name: string): NodeProcess => nodeNamed(nodes, name);
   const living = (): readonly ProcessIdentity[] =>
     nodes.filter(({ state }) => state() !== 'gone').map(({ identity }) => identity());
   /** One that is gone is asked too, where it was last: only silence says that nobody has survived it. */

@@ -1,5 +1,6 @@
 import { closeSync, fstatSync, openSync, readdirSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
+import { unless } from '@qflow/host/child';
 
 /**
  * Opens the file that follows on an open one, which had this name before it turned over (see `eventsFile` of a target's
@@ -23,16 +24,7 @@ export function fileAfter(path: string, file: number): number | null {
 }
 
 /** Null when there is none. */
-export function openIfThere(path: string): number | null {
-  try {
-    return openSync(path, 'r');
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') {
-      return null;
-    }
-    throw error;
-  }
-}
+export const openIfThere = (path: string): number | null => unless(['ENOENT'], () => openSync(path, 'r')) ?? null;
 
 /** The last file is open before the others are looked for: should it turn over meanwhile, it is found again among them. */
 function* newestFirst(path: string): Generator<number> {

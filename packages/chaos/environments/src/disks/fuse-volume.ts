@@ -2,6 +2,7 @@ import { rename, rm, stat, truncate } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { CorruptedFile, Corruption, Crash, DiskActivity, DiskRules, FileLoss } from '@qflow/core';
 import { type ProgramFailed, runProgram } from '@qflow/host';
+import { serialQueue } from '@qflow/host/child';
 import { emptyDirectory, usedBytesIn } from '../deployment/directory-volume.ts';
 import type { Program } from '../deployment/network.ts';
 import type { Volume } from '../deployment/volume.ts';
@@ -31,7 +32,8 @@ export class FuseVolume implements Volume {
   #settledMs: number | undefined;
   #isSealed = false;
   #hasCrashState = false;
-  #queue: Promise<unknown> = Promise.resolve();
+  /** An abort may restart the node while its power is still being cut. */
+  readonly #inTurn = serialQueue();
 
   constructor(options: MountOptions) {
     this.path = resolve(options.directory);
@@ -187,12 +189,5 @@ export class FuseVolume implements Volume {
     // All sizes first, since hard links name one file twice.
     const sizes = await Promise.all(padded.map(({ file }) => stat(join(this.path, file))));
     await Promise.all(padded.map(({ file, zeros }, at) => truncate(join(this.path, file), sizes[at]!.size - zeros)));
-  }
-
-  /** An abort may restart the node while its power is still being cut. */
-  #inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
-    const result = this.#queue.then(work);
-    this.#queue = result.catch(() => undefined);
-    return result;
   }
 }

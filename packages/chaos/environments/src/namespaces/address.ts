@@ -1,8 +1,4 @@
-/** Where a program listens, inside its node's namespace. */
-export interface Address {
-  readonly host: string;
-  readonly port: number;
-}
+import type { Address } from '../deployment/links/gate.ts';
 
 /** Where a base address such as http://127.0.0.1:4001 is; null for one that names no port. */
 export function addressOf(endpoint: string): Address | null {

@@ -2,6 +2,7 @@ import { readdirSync, readlinkSync } from 'node:fs';
 import { createServer } from 'node:net';
 import type { ProcessIdentity, ResidueFinding } from '@qflow/core';
 import { channelTo, entryFile, processesMarked, spawnProcess } from '@qflow/host';
+import { tried } from '@qflow/host/child';
 import { systemPath } from '../deployment/linux/system-path.ts';
 import type { Network, OpenNetwork, Program } from '../deployment/network.ts';
 import { addressOf } from './address.ts';
@@ -128,10 +129,4 @@ function processesIn(spaces: readonly string[]): readonly ResidueFinding[] {
   });
 }
 
-function spaceOf(pid: string): string | null {
-  try {
-    return readlinkSync(`/proc/${pid}/ns/net`);
-  } catch {
-    return null;
-  }
-}
+const spaceOf = (pid: string): string | null => tried(() => readlinkSync(`/proc/${pid}/ns/net`)) ?? null;

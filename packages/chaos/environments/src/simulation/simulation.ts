@@ -14,6 +14,7 @@ import type { Json } from '@qflow/ports';
 import { createWorld, idealVoters, type WorldSettings } from '@qflow/simulation';
 import { extensionSlot } from '../extension-slot.ts';
 import { harmOf } from '../harm.ts';
+import { nodeNamed } from '../node-named.ts';
 import { slowing } from '../turns.ts';
 import { clientLinks } from './client-links.ts';
 import { imposeConditions, imposeDiskErrors, pastJump, worldOf } from './conditions.ts';
@@ -101,13 +102,7 @@ async function deploy(request: DeployRequest, options: SimulationOptions, watchd
     });
   });
   const nodeOf = (node: ClusterNode): SimulatedNode => nodes[node.index]!;
-  const byName = (name: string): SimulatedNode => {
-    const found = nodes.find(({ node }) => node.name === name);
-    if (found === undefined) {
-      throw new Error(`There is no node "${name}" in this cluster of ${size}`);
-    }
-    return found;
-  };
+  const byName = (name: string): SimulatedNode => nodeNamed(nodes, name);
 
   const extension = extensionSlot(target);
   world.onTrace((traced) => {

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { tried } from '../child/unless.ts';
 
 /** How many cores programs other than ours keep busy: what a run's own load, however high, does not add to. */
 export interface OthersLoad {
@@ -53,13 +54,7 @@ export function watchOthersLoad(
 /** What the kernel tells of processors and processes; null when it does not. */
 export type ProcessorFiles = (name: string) => string | null;
 
-export const procFiles: ProcessorFiles = (name) => {
-  try {
-    return readFileSync(`/proc/${name}`, 'utf8');
-  } catch {
-    return null;
-  }
-};
+export const procFiles: ProcessorFiles = (name) => tried(() => readFileSync(`/proc/${name}`, 'utf8')) ?? null;
 
 /** USER_HZ is 100 on every Linux that Node.js runs on (time(7)). */
 const msPerTick = 10;

@@ -1,15 +1,8 @@
 import { readdirSync } from 'node:fs';
+import { unless } from '../child/unless.ts';
 
 /** The result of a look at a process or thread in /proc; none if that has exited meanwhile. */
-export function unlessGone<Result>(look: () => Result): Result[] {
-  try {
-    return [look()];
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code === 'ENOENT' || code === 'ESRCH') return [];
-    throw error;
-  }
-}
+export const unlessGone = <Result>(look: () => Result): Result[] => unless(['ENOENT', 'ESRCH'], () => [look()]) ?? [];
 
 /** The directories of a process's threads in /proc. */
 export const threadsOf = (pid: number): readonly string[] =>

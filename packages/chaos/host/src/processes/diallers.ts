@@ -1,9 +1,9 @@
 import { execFile } from 'node:child_process';
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import type { Socket } from 'node:net';
 import { findProgram } from './find-program.ts';
-import { fileOf } from './sockets.ts';
+import { socketsOf } from './sockets.ts';
 
 type Accepted = Pick<Socket, 'localPort' | 'remotePort'> & {
   /** A process in the network namespace of the connection. Default: this one. */
@@ -24,17 +24,9 @@ async function byProc({ localPort = 0, remotePort = 0, networkOf }: Accepted): P
   const line = new RegExp(`:${from} \\w+:${to}(?: +\\S+){6} +([1-9]\\d*)`, 'i');
   for (const table of READINGS) {
     const inode = line.exec(await readFile(`/proc/${networkOf ?? 'self'}/net/${table}`, 'latin1').catch(() => ''))?.[1];
-    if (inode !== undefined) return (pid) => holds(pid, `socket:[${inode}]`);
+    if (inode !== undefined) return (pid) => socketsOf(pid)?.includes(`socket:[${inode}]`) ?? false;
   }
   return () => false;
-}
-
-function holds(pid: number, file: string): boolean {
-  try {
-    return readdirSync(`/proc/${pid}/fd`).some((name) => fileOf(pid, name) === file);
-  } catch {
-    return false;
-  }
 }
 
 function byLsof({ localPort, remotePort }: Accepted): Promise<HasDialled> {

@@ -1,5 +1,6 @@
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import type { OutputEnd } from '@qflow/core';
+import { tried } from '../child/unless.ts';
 
 const tailBytes = 20_000;
 const tailLines = 3;
@@ -37,13 +38,7 @@ export const causeIn = (errors: string): string | undefined =>
     .map((line) => line.trim())
     .findLast((line) => line !== '' && !/--help|context canceled/.test(line));
 
-function sizeOf(path: string): number {
-  try {
-    return statSync(path).size;
-  } catch {
-    return 0;
-  }
-}
+const sizeOf = (path: string): number => tried(() => statSync(path).size) ?? 0;
 
 function tailOf(path: string, fromByte: number): string {
   const size = sizeOf(path);

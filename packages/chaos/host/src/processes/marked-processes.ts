@@ -1,4 +1,5 @@
 import type { ProcessIdentity } from '@qflow/core';
+import { tried } from '../child/unless.ts';
 import { identityIn, identityOf, stateOf } from './identity.ts';
 import { frameworkVariable, markVariable } from './marks.ts';
 import { processTable } from './process-tables/of-this-machine.ts';
@@ -56,10 +57,4 @@ export function variableOf(pid: number, variable: string): string | undefined {
 }
 
 /** Whoever else sets such a variable may write what is no code. */
-function decoded(value: string): string {
-  try {
-    return decodeURIComponent(value);
-  } catch {
-    return value;
-  }
-}
+const decoded = (value: string): string => tried(() => decodeURIComponent(value)) ?? value;

@@ -1,26 +1,16 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import type { ProcessIdentity } from '@qflow/core';
+import { tried } from '../child/unless.ts';
 import { identityOf, membersOf } from './identity.ts';
 
 /** What a descriptor of a process stands for (`/proc/PID/fd`); nothing once it is closed. */
-export function fileOf(pid: number, name: string): string {
-  try {
-    return readlinkSync(`/proc/${pid}/fd/${name}`);
-  } catch {
-    return '';
-  }
-}
+export const fileOf = (pid: number, name: string): string => tried(() => readlinkSync(`/proc/${pid}/fd/${name}`)) ?? '';
 
 /** `socket:[inode]` of every socket that a process holds. Undefined where it is gone, or another user's. */
-export function socketsOf(pid: number): readonly string[] | undefined {
-  try {
-    return readdirSync(`/proc/${pid}/fd`)
-      .map((name) => fileOf(pid, name))
-      .filter((file) => file.startsWith('socket:'));
-  } catch {
-    return undefined;
-  }
-}
+export const socketsOf = (pid: number): readonly string[] | undefined =>
+  tried(() => readdirSync(`/proc/${pid}/fd`))
+    ?.map((name) => fileOf(pid, name))
+    .filter((file) => file.startsWith('socket:'));
 
 /** `socket:[inode]` of every TCP socket that is bound to this local port, in the network of a process. */
 export type SocketsOnPort = (pid: number, port: number) => ReadonlySet<string>;
@@ -70,10 +60,6 @@ export function holdsPort(pids: readonly number[], port: number, state: SocketSt
 }
 
 function hasSocketOn(socketsOnPort: SocketsOnPort, pid: number, port: number): boolean {
-  try {
-    const sockets = socketsOnPort(pid, port);
-    return readdirSync(`/proc/${pid}/fd`).some((name) => sockets.has(fileOf(pid, name)));
-  } catch {
-    return false;
-  }
+  const onPort = tried(() => socketsOnPort(pid, port));
+  return onPort !== undefined && (socketsOf(pid) ?? []).some((socket) => onPort.has(socket));
 }

@@ -2,6 +2,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import { constants, openSync, readlinkSync, unlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { tried } from '../child/unless.ts';
 import { limitsOf } from '../machine/limits.ts';
 import { findProgram } from './find-program.ts';
 import { processTable } from './process-tables/of-this-machine.ts';
@@ -27,13 +28,8 @@ export const tagFor = (variable: string, owner: string, serial = 0): string =>
 export const kernelTagOf = (pid: number): string | undefined =>
   /^\d{18}$/.exec(lockLimitOf(pid).soft)?.[0] ?? descriptorTagOf(pid);
 
-function descriptorTagOf(pid: number): string | undefined {
-  try {
-    return /\/qflow-chaos-tag-(\d{18})-/.exec(readlinkSync(`/proc/${pid}/fd/3`))?.[1];
-  } catch {
-    return undefined;
-  }
-}
+const descriptorTagOf = (pid: number): string | undefined =>
+  tried(() => /\/qflow-chaos-tag-(\d{18})-/.exec(readlinkSync(`/proc/${pid}/fd/3`))?.[1]);
 
 /** The descriptor to pass on as number 3, which the caller closes. None where no temporary file can be made. */
 export function openTag(tag: string): readonly number[] {

@@ -4,6 +4,7 @@ import { Server, Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { Worker } from 'node:worker_threads';
 import type { Request, Response } from '../child/serve.ts';
+import { tried } from '../child/unless.ts';
 
 type InputOf<Method> = Method extends (...input: infer Input) => unknown ? Input : never;
 type ResultOf<Method> = Method extends (...input: never[]) => infer Result ? Awaited<Result> : never;
@@ -152,10 +153,4 @@ function toProcess(
 const inOneLine = (errors: string): string | undefined => errors.trim().replace(/\s+/g, ' ') || undefined;
 
 /** A lost connection may leave half a line. */
-function messageIn(line: string): Message {
-  try {
-    return { ...JSON.parse(line) };
-  } catch {
-    return {};
-  }
-}
+const messageIn = (line: string): Message => ({ ...tried(() => JSON.parse(line)) });

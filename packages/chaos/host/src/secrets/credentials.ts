@@ -1,3 +1,4 @@
+import { tried } from '../child/unless.ts';
 import { isCredentialName, secrecyOf } from './names.ts';
 
 /** Headers that say how to read a message, never who sent it. */
@@ -158,10 +159,5 @@ export const looksGenerated = (value: string): boolean => !isWord(value) && /\d|
 /** Text that may well stand in a result for another reason, such as `test`, `postgres`, `leader-failure` or a date. */
 export const isWord = (text: string): boolean => text.length < 8 || /^([a-z-]{1,19}|[\d.-]{1,11})$/.test(text);
 
-export function decoded(text: string): string {
-  try {
-    return text.includes('%') ? decodeURIComponent(text) : text;
-  } catch {
-    return text;
-  }
-}
+export const decoded = (text: string): string =>
+  text.includes('%') ? (tried(() => decodeURIComponent(text)) ?? text) : text;

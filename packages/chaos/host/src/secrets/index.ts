@@ -10,7 +10,6 @@ export { maskedDocument } from './document.ts';
 export { credentialsOf, excerptOf } from './excerpt.ts';
 export { growingMask } from './growing-mask.ts';
 export { type Mask, maskedError, maskOf } from './mask.ts';
-export { isCredentialName, roleInPair, secrecyOf } from './names.ts';
+export { roleInPair, secrecyOf } from './names.ts';
 export { isSecretPair } from './pairs.ts';
 export { looksRandom } from './paths.ts';
-export { quotedIfWord } from './words.ts';

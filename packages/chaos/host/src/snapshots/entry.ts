@@ -19,13 +19,3 @@ export const isBusy = (path: string, busy: Iterable<string>): boolean =>
   [...busy].some(
     (one) => path.startsWith(one) && (one.endsWith('/') ? /^[^/]*$/ : /^([-.][^/]*)?$/).test(path.slice(one.length)),
   );
-
-/** The application may remove or replace a path at any moment. */
-export function unless<Result>(codes: readonly string[], use: () => Result): Result | undefined {
-  try {
-    return use();
-  } catch (thrown) {
-    if (codes.includes(Object(thrown).code)) return undefined;
-    throw thrown;
-  }
-}

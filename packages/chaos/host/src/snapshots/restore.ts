@@ -10,7 +10,8 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { EntryChange } from '@qflow/core';
-import { entryOf, unless } from './entry.ts';
+import { unless } from '../child/unless.ts';
+import { entryOf } from './entry.ts';
 
 /** Replaces each `before` by its `after`. @param contents the bytes of files by their digest */
 export function restoreEntries(

@@ -3,7 +3,8 @@ import { type FSWatcher, lstatSync, readdirSync, readFileSync, readlinkSync, typ
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { EntryChange } from '@qflow/core';
-import { type Entry, isBusy, unless } from './entry.ts';
+import { unless } from '../child/unless.ts';
+import { type Entry, isBusy } from './entry.ts';
 import { restoreEntries } from './restore.ts';
 import { identityOf } from './writers.ts';
 

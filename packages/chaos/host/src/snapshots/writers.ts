@@ -1,5 +1,5 @@
 import { constants, lstatSync, readdirSync, readlinkSync, type Stats, statSync } from 'node:fs';
-import { unless } from './entry.ts';
+import { unless } from '../child/unless.ts';
 
 const unreadable = ['ENOENT', 'EACCES', 'EPERM', 'ESRCH'];
 

@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { realpathSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { tried } from '../child/unless.ts';
 import { stateOf } from '../processes/identity.ts';
 import { type Halting, mayUse, type Reach } from './halting.ts';
 import { ownUid } from './kill-switch.ts';
@@ -69,10 +70,4 @@ function hasRecords({ process: { pid }, uid, gid, state }: Presence): boolean {
   }
 }
 
-function isSameFolder(one: string, other: string): boolean {
-  try {
-    return one === other || one === realpathSync(other);
-  } catch {
-    return false;
-  }
-}
+const isSameFolder = (one: string, other: string): boolean => one === other || one === tried(() => realpathSync(other));

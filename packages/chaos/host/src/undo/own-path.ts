@@ -1,5 +1,6 @@
 import { lstatSync, mkdirSync, readlinkSync, realpathSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { tried } from '../child/unless.ts';
 
 const STICKY = 0o1000;
 const MAX_LINKS = 20;
@@ -23,11 +24,7 @@ export function isOwnFolder(path: string, uid: number, mayBeSticky = false): boo
     const isShared = (found.mode & (found.gid === found.uid ? 0o002 : 0o022)) !== 0;
     return !isShared || (mayBeShared && (found.mode & STICKY) !== 0);
   }
-  try {
-    return isOwn(resolve(path), mayBeSticky, 0);
-  } catch {
-    return false;
-  }
+  return tried(() => isOwn(resolve(path), mayBeSticky, 0)) ?? false;
 }
 
 /** Makes the folder level by level, each only within a parent that no other account controls. Returns whether it is this account's. */

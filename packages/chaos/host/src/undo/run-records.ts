@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { ProcessIdentity } from '@qflow/core';
+import { unless } from '../child/unless.ts';
 import { identityOf } from '../processes/identity.ts';
 import { removeNodeData } from './node-data.ts';
 import { removeWholeFile, writeWholeFile } from './whole-file.ts';
@@ -108,24 +109,6 @@ export function isIdentity(value: unknown): value is ProcessIdentity {
   return Number.isSafeInteger(pid) && (pid ?? 0) > 0 && typeof startTime === 'string' && typeof bootId === 'string';
 }
 
-function namesIn(directory: string): readonly string[] {
-  try {
-    return readdirSync(directory);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') {
-      return [];
-    }
-    throw error;
-  }
-}
+const namesIn = (directory: string): readonly string[] => unless(['ENOENT'], () => readdirSync(directory)) ?? [];
 
-function textOf(path: string): string | null {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') {
-      return null;
-    }
-    throw error;
-  }
-}
+const textOf = (path: string): string | null => unless(['ENOENT'], () => readFileSync(path, 'utf8')) ?? null;

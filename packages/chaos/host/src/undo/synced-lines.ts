@@ -1,6 +1,7 @@
 import { closeSync, fsyncSync, openSync, readFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { unless } from '../child/unless.ts';
 
 /** A file of JSON lines. */
 export interface SyncedLines {
@@ -98,13 +99,4 @@ export function syncDirectory(path: string): void {
   }
 }
 
-function readText(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') {
-      return '';
-    }
-    throw error;
-  }
-}
+const readText = (path: string): string => unless(['ENOENT'], () => readFileSync(path, 'utf8')) ?? '';

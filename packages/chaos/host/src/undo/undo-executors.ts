@@ -12,8 +12,6 @@ export type ProcessUndo =
   | Launch
   | (Lift & { readonly process: ProcessIdentity });
 
-export const isProcessUndo = (undo: Undo): boolean => processUndoIn(undo) !== null;
-
 /**
  * The process undo in a value from a journal; null when it is none. Checked by hand: the watchdog has to be
  * small and quick, and loads no library.

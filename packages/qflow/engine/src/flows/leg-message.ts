@@ -1,22 +1,17 @@
-import type { Digest, Share } from '@qflow/ports';
+import type { Share } from '@qflow/ports';
 import type { Codec } from '../codec/codec.ts';
 import { struct, union } from '../codec/composites.ts';
 import { bytes, fixedBytes, uint, word } from '../codec/scalars.ts';
 import { nodeIndex } from '../consensus/vote-codec.ts';
 import { executionIdCodec } from './execution-codec.ts';
 import { legBounds } from './flow-bounds.ts';
+import type { LegStatement } from './leg.ts';
 import type { LegSigning } from './leg-signature.ts';
-import { type Claim, claims } from './step-result.ts';
+import { claims } from './step-result.ts';
 
 /** One executor's part of the certificate of a leg. */
-export interface LegShare {
+export interface LegShare extends LegStatement {
   readonly type: LegSigning;
-  readonly execution: string;
-  readonly before: Digest;
-  readonly claim: Claim;
-  /** How many results the digest covers: one who had to stop early covers fewer. */
-  readonly steps: number;
-  readonly digest: Digest;
   readonly share: Share;
 }
 

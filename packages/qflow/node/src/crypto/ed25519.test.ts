@@ -61,7 +61,7 @@ describe.each([
     for (const signature of others(sign(message))) expect(isSigned(publicKey, message, signature)).toBe(false);
   });
 
-  test('judges like OpenSSL, and so like released nodes, where libraries are known to differ', () => {
+  test('judges like OpenSSL where libraries are known to differ', () => {
     const verdicts = disputed().map(([publicKey, signature]) => ({
       own: isSigned(publicKey, message, signature),
       openSsl: verify(null, message, publicKeyOfBytes(publicKey), signature),

@@ -20,7 +20,7 @@ export const ed25519With = (sodium: Sodium | undefined): Ed25519 => ({
   isSigned: (publicKey, message, signature) =>
     publicKey.length === 32 &&
     signature.length === 64 &&
-    // libsodium refuses points of small order, which OpenSSL accepts, and so do released nodes.
+    // libsodium refuses points of small order, which OpenSSL accepts. All nodes have to judge alike.
     (sodium?.verify(publicKey, message, signature) || verifyByOpenSsl(publicKey, message, signature)),
 });
 

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import type { Claim } from './claim.ts';
 
 /**
- * Puts the number of this process into the directory, unless that of another living one is there: what people look at, and
- * all that releases up to 0.1 know of each other. A lock whose process is gone counts for nothing. In another container a
+ * Puts the number of this process into the directory, unless that of another living one is there: people look at it.
+ * A lock whose process is gone counts for nothing. In another container a
  * number is another process's, or nobody's: `holder-socket.ts` knows better.
  */
 export function takePidFile(directory: string): Claim {

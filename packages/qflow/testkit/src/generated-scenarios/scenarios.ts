@@ -1,6 +1,6 @@
-import { type Environment, type Experiment, offersOf, settingsSchema } from '@qflow/core';
+import { configured, draw, type Environment, type Experiment, offersOf, settingsSchema } from '@qflow/core';
 import { createRandom } from '@qflow/environments';
-import { configured, draw } from '@qflow/plugin';
+import { qflowRegistry as registry } from '@qflow/plugin';
 import { anythingAtOnce } from '@qflow/suites';
 import { qflow } from '@qflow/targets';
 
@@ -12,9 +12,9 @@ export function scenariosWith(kind: string, count: number, environment: Environm
   const found: { readonly seed: number; readonly experiment: Experiment }[] = [];
   for (let seed = 1; found.length < count; seed++) {
     if (seed > 100 * count) throw new Error(`too few scenarios have the step "${kind}"`);
-    const scenario = draw({ ...request, random: createRandom(seed) });
+    const scenario = draw({ registry, ...request, random: createRandom(seed) });
     if (scenario.timeline.some(({ fault, whenReady }) => whenReady && fault.kind === kind)) {
-      found.push({ seed, experiment: configured(anythingAtOnce, scenario) });
+      found.push({ seed, experiment: configured(anythingAtOnce, scenario, registry) });
     }
   }
   return found;

@@ -1,7 +1,7 @@
 import type { HistoryEvent } from '@qflow/checkers';
-import { Behaviour, type RunConfiguration } from '@qflow/core';
+import { Behaviour, configured, type RunConfiguration } from '@qflow/core';
 import { simulation } from '@qflow/environments';
-import { configured } from '@qflow/plugin';
+import { qflowRegistry as registry } from '@qflow/plugin';
 import { anythingAtOnce } from '@qflow/suites';
 import { qflow } from '@qflow/targets';
 import { runOnce } from '../detection/run.ts';
@@ -28,7 +28,8 @@ const target = qflow();
 async function outcomeOf({ experiment: name, seed, configuration, bugs, whileLike }: Trial): Promise<Outcome> {
   const reached = turnOn(bugs);
   const written = [anythingAtOnce, ...simulatedExperiments].find((one) => one.name === name)!;
-  const experiment = configuration === undefined ? drawnBy(seed, written) : configured(written, configuration);
+  const experiment =
+    configuration === undefined ? drawnBy(seed, written) : configured(written, configuration, registry);
   const behaviour = configuration === undefined ? null : new Behaviour();
   const cut = new AbortController();
   const marks = marking((mark, place) => {

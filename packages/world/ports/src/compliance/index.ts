@@ -1,5 +1,5 @@
-export { type Breakages, caught, eachCaught } from './caught.ts';
-export { type Check, type Closable, compliance, runOn, type Until } from './check.ts';
+export { caught, eachCaught } from './caught.ts';
+export { runOn, type Until } from './check.ts';
 export { type ClockSubject, clockChecks, clockCompliance } from './clock.ts';
 export { type CryptoSubject, cryptoChecks, cryptoCompliance } from './crypto.ts';
 export { type FolderSubject, folderChecks, folderCompliance } from './folder.ts';
@@ -13,5 +13,5 @@ export {
   seededRandomChecks,
   seededRandomCompliance,
 } from './random.ts';
-export { type SandboxSubject, sandboxChecks, sandboxCompliance } from './sandbox.ts';
+export { sandboxChecks, sandboxCompliance } from './sandbox.ts';
 export { type StepRunnerSubject, stepRunnerChecks, stepRunnerCompliance } from './step-runner.ts';

@@ -1,3 +1,4 @@
+import { countWhile } from '../../history/count-while.ts';
 import type { Operation } from '../../history/operations.ts';
 import type { Call, Decision } from '../models/model.ts';
 import { violation } from './chain.ts';
@@ -111,14 +112,7 @@ function missed(items: readonly Item[], empties: readonly Operation[]): Decision
   }
 
   for (const empty of empties) {
-    let low = 0;
-    let high = runs.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (runs[middle]!.from < empty.invokedAt) low = middle + 1;
-      else high = middle;
-    }
-    const run = runs[low - 1];
+    const run = runs[countWhile(runs, ({ from }) => from < empty.invokedAt) - 1];
     if (run === undefined || run.to < empty.completedAt) continue;
     const around = run.items.filter(
       (item) => endOf(item) < empty.completedAt && (item.take?.invokedAt ?? NEVER) > empty.invokedAt,

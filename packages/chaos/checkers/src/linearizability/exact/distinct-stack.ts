@@ -1,3 +1,4 @@
+import { countWhile } from '../../history/count-while.ts';
 import type { Operation } from '../../history/operations.ts';
 import type { Call, Decision } from '../models/model.ts';
 import { violation } from './chain.ts';
@@ -88,14 +89,7 @@ function foundEmpty(held: readonly Stay[], empties: readonly Operation[]): Decis
   if (empties.length === 0) return undefined;
   const runs = runsOf(held);
   for (const empty of empties) {
-    let low = 0;
-    let high = runs.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (runs[middle]!.from < empty.invokedAt) low = middle + 1;
-      else high = middle;
-    }
-    const run = runs[low - 1];
+    const run = runs[countWhile(runs, ({ from }) => from < empty.invokedAt) - 1];
     if (run === undefined || run.to < empty.completedAt) continue;
     return violation('the stack was found empty while items were surely in it', [
       ...chainOver(run.stays, empty.invokedAt, empty.completedAt).flatMap(operationsOf),

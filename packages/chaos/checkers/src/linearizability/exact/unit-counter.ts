@@ -1,3 +1,4 @@
+import { countWhile } from '../../history/count-while.ts';
 import type { Operation } from '../../history/operations.ts';
 import type { Call, Decision } from '../models/model.ts';
 import { violation } from './chain.ts';
@@ -96,8 +97,8 @@ function withoutRoom(levels: readonly Level[], additions: readonly Operation[]):
   }
   const jobs = additions
     .map((addition): Job => {
-      const first = firstWhere(beginBy, (moment) => addition.invokedAt < moment);
-      const last = firstWhere(endAfter, (moment) => addition.completedAt < moment) - 1;
+      const first = countWhile(beginBy, (moment) => moment <= addition.invokedAt);
+      const last = countWhile(endAfter, (moment) => moment <= addition.completedAt) - 1;
       return { addition, first, last };
     })
     .sort((one, other) => one.first - other.first);
@@ -163,18 +164,6 @@ function firstFailure(
     if (waiting.soonest() <= slot) return { slot, why: 'a read saw fewer additions than had been made by then' };
   }
   return undefined;
-}
-
-/** The first place whose moment passes; the number of places when none does. The moments never go down. */
-function firstWhere(moments: Float64Array, passes: (moment: number) => boolean): number {
-  let low = 0;
-  let high = moments.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (passes(moments[middle]!)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
 }
 
 /** Deadlines, the soonest first: a binary heap. */

@@ -1,3 +1,4 @@
+import { countWhile } from '../../history/count-while.ts';
 import type { Operation } from '../../history/operations.ts';
 import type { Call, Decision } from '../models/model.ts';
 import { violation } from './chain.ts';
@@ -65,24 +66,12 @@ function latestBefore(changes: readonly Operation[]): (position: number) => Oper
     const before = latest[latest.length - 1];
     latest.push(before !== undefined && before.invokedAt > change.invokedAt ? before : change);
   }
-  return (position) => latest[countBelow(byEnd, position, ({ completedAt }) => completedAt) - 1];
+  return (position) => latest[countWhile(byEnd, ({ completedAt }) => completedAt < position) - 1];
 }
 
 /** Of those that began before a position, the last end. They are in the order in which they began. */
 function latestEnd(changes: readonly Operation[]): (position: number) => number {
   const latest: number[] = [];
   for (const { completedAt } of changes) latest.push(Math.max(completedAt, latest[latest.length - 1] ?? -2));
-  return (position) => latest[countBelow(changes, position, ({ invokedAt }) => invokedAt) - 1] ?? -2;
-}
-
-/** How many of the sorted operations lie before a position. */
-function countBelow(sorted: readonly Operation[], position: number, of: (operation: Operation) => number): number {
-  let low = 0;
-  let high = sorted.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (of(sorted[middle]!) < position) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return (position) => latest[countWhile(changes, ({ invokedAt }) => invokedAt < position) - 1] ?? -2;
 }

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
+import { serialQueue } from '@qflow/host/child';
 import type { RelayRule } from './effects.ts';
 import { gatewayMethods } from './gateway.ts';
 import {
@@ -16,7 +17,7 @@ import {
 import { listenForProbes, monotonicMs, probeMethods } from './probes.ts';
 import { callMethods } from './proxies.ts';
 import { openRelay, type Relay } from './relay.ts';
-import { emit, serialQueue, serve } from './serve.ts';
+import { emit, serve } from './serve.ts';
 import { dialled, hasBothEnds, listeningPorts, peers } from './sockets.ts';
 import type { Counter } from './stages.ts';
 

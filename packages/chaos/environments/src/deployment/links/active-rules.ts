@@ -1,4 +1,4 @@
-import type { DirectedLink } from '@qflow/core';
+import type { DirectedLink, LinkCounter } from '@qflow/core';
 import type { Direction } from './direction.ts';
 import type { Link } from './link.ts';
 import { ActiveRule, type RuleRequest } from './rule.ts';
@@ -7,20 +7,13 @@ import type { RuleOnLink } from './rule-on-link.ts';
 /** As much of a link as rules need. */
 export type RuledLink = Pick<Link, 'ends' | 'forward' | 'backward' | 'reconsider'>;
 
-/** What a rule has done on one of its links. */
-export interface RuleCounter extends DirectedLink {
-  readonly bytes: number;
-  readonly heldBytes: number;
-  readonly effects: number;
-}
-
 /** The rules of some links. */
 export interface ActiveRules {
   /** Puts a rule in place on all of its links at once, or changes the one with its id. @throws RangeError for a link that is none */
   apply(request: RuleRequest, on: readonly DirectedLink[]): void;
   remove(id: string): void;
   ids(): readonly string[];
-  counters(id: string): readonly RuleCounter[];
+  counters(id: string): readonly LinkCounter[];
 }
 
 interface Placed {

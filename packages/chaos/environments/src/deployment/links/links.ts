@@ -5,11 +5,11 @@ import {
   type CallTap,
   CLIENTS,
   type DirectedLink,
+  type LinkCounter,
   type ProcessIdentity,
   type Service,
 } from '@qflow/core';
 import { channelTo, entryFile, fromMachineNs, sparingOptions, spawnProcess } from '@qflow/host';
-import type { RuleCounter } from './active-rules.ts';
 import type { Address, LinkEnds, LinkTraffic } from './link.ts';
 import type { LinksMethods, OpenedLink } from './main.ts';
 import type { RuleRequest } from './rule.ts';
@@ -39,7 +39,7 @@ export interface Links {
   apply(request: RuleRequest, links: readonly DirectedLink[]): Promise<void>;
   remove(rule: string): Promise<void>;
   rules(): Promise<readonly string[]>;
-  ruleCounters(rule: string): Promise<readonly RuleCounter[]>;
+  ruleCounters(rule: string): Promise<readonly LinkCounter[]>;
   counters(): Promise<readonly (LinkEnds & LinkTraffic)[]>;
   /** Resets every connection. Resolves once the process has ended. Idempotent. */
   close(): Promise<void>;

@@ -1,4 +1,5 @@
 import type { ChildProcess } from 'node:child_process';
+import { serialQueue } from '@qflow/host/child';
 
 /** One `nft -i` that is told what to do, line by line: a change takes less than a millisecond, without a program's start. */
 export interface NftSession {
@@ -31,14 +32,8 @@ export async function nftSession(child: ChildProcess): Promise<NftSession> {
     hasEnded = true;
     wake();
   });
-
-  let working: Promise<unknown> = Promise.resolve();
   /** One at a time: answers carry no number. */
-  function inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
-    const result = working.then(work);
-    working = result.catch(() => undefined);
-    return result;
-  }
+  const inTurn = serialQueue();
 
   /** What it says up to the listing of this table, which begins and ends its answer. */
   async function answerTo(line: string, heading: string): Promise<string> {

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readlinkSync } from 'node:fs';
-import { hostClock, until } from '@qflow/host/child';
+import { hostClock, tried, until } from '@qflow/host/child';
 import { type ProgramFailed, runProgram } from '@qflow/host/programs';
 
 // Inside the user namespace. All of these carry the mark of their deployment, as they inherit it.
@@ -46,13 +46,7 @@ export function spawnHere(
   return child;
 }
 
-function networkNow(pid: number | undefined): string | null {
-  try {
-    return readlinkSync(networkOf(pid ?? 0));
-  } catch {
-    return null;
-  }
-}
+const networkNow = (pid: number | undefined): string | undefined => tried(() => readlinkSync(networkOf(pid ?? 0)));
 
 /** Runs a program to its end. Resolves with what it wrote. @throws Error with what it complained of */
 export async function run(program: readonly string[], input = '', directory = '.'): Promise<string> {

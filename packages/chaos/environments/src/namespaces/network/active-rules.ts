@@ -1,4 +1,5 @@
 import type { AppliedRule, LinkCounter, LinkTraffic } from '@qflow/core';
+import { serialQueue } from '@qflow/host/child';
 import { inNetworkOf, run } from '../../deployment/linux/programs.ts';
 import type { Namespaces } from './namespaces.ts';
 import {
@@ -40,14 +41,8 @@ export function activeRules({ places, bridge, nodes, pidOf }: Namespaces, detour
   const receiverCounters = new Map<string, ReadonlySet<string>>();
   const shapes = new Map<string, Shape>();
   const shaper = [...inNetworkOf(bridge.pid), 'tc'];
-
-  let working: Promise<unknown> = Promise.resolve();
   /** One change at a time, as each is computed from what is there. */
-  function inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
-    const result = working.then(work);
-    working = result.catch(() => undefined);
-    return result;
-  }
+  const inTurn = serialQueue();
 
   const all = (): readonly AppliedRule[] => [...rules.values()];
 

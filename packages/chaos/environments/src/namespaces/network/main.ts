@@ -2,7 +2,7 @@ import type { Server, Socket } from 'node:net';
 import type { AppliedRule, ProbeRequest } from '@qflow/core';
 import { serve } from '@qflow/host/child';
 import { forward, leadTo } from '../../deployment/gateway.ts';
-import type { Address } from '../address.ts';
+import type { Address } from '../../deployment/links/gate.ts';
 import { type ActiveRules, activeRules } from './active-rules.ts';
 import { type Namespaces, openNamespaces } from './namespaces.ts';
 import { apiPort, controlAddressOf, linkPort } from './places.ts';

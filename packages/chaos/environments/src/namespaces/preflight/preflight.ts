@@ -9,6 +9,7 @@ import {
   whyOthersAreUnknown,
   whyStateIsUnwritable,
 } from '@qflow/host';
+import { tried } from '@qflow/host/child';
 import { tryEgressNamespace } from '../../deployment/egress/try-namespace.ts';
 import { type Attempt, attempts } from './attempts.ts';
 import { type Finding, install } from './finding.ts';
@@ -77,7 +78,7 @@ export async function examineForFaults(state = stateDirectory()): Promise<readon
     const found: Finding[] = [{ what: userNamespaces, neededFor: ['namespaces'], why: null }];
     // One after the other: some need what others have made.
     for (const attempt of attempts) {
-      found.push(await tried(attempt, throwAway));
+      found.push(await findingOf(attempt, throwAway));
     }
     return [...basics, ...found];
   } finally {
@@ -87,7 +88,7 @@ export async function examineForFaults(state = stateDirectory()): Promise<readon
 
 const userNamespaces = 'user and network namespaces';
 
-async function tried(attempt: Attempt, throwAway: ThrowAway): Promise<Finding> {
+async function findingOf(attempt: Attempt, throwAway: ThrowAway): Promise<Finding> {
   const { what, neededFor, commands, kernel } = attempt;
   for (const command of commands) {
     const failure = await throwAway.whyNot(command);
@@ -118,10 +119,5 @@ function allowing(): string {
     : `sysctl -w ${closed.map(([name, , open]) => `${name}=${open}`).join(' ')}`;
 }
 
-function settingOf(name: string): string | null {
-  try {
-    return readFileSync(`/proc/sys/${name.replaceAll('.', '/')}`, 'utf8').trim();
-  } catch {
-    return null;
-  }
-}
+const settingOf = (name: string): string | undefined =>
+  tried(() => readFileSync(`/proc/sys/${name.replaceAll('.', '/')}`, 'utf8').trim());

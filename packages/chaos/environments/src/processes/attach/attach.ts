@@ -30,6 +30,7 @@ import { type Closing, createClosing } from '../../deployment/close-in-reverse.t
 import { processControl } from '../../deployment/process-control.ts';
 import { type DeploymentOptions, spreadSafetyNet } from '../../deployment/safety-net.ts';
 import { undoOn } from '../../deployment/undo.ts';
+import { nodeNamed } from '../../node-named.ts';
 import { slowing } from '../../turns.ts';
 import { type AttachedNode, type AttachedNodeOptions, attachedNode } from './attached-node.ts';
 import { planRestart } from './restart-plan.ts';
@@ -94,13 +95,7 @@ async function attached(request: DeployRequest, options: DeploymentOptions, clos
     history,
   });
   const processes = undoable(control, nodeOf, undoJournal);
-  const byName = (name: string): AttachedNode => {
-    const found = nodes.find(({ node }) => node.name === name);
-    if (found === undefined) {
-      throw new Error(`There is no node "${name}" in this cluster of ${nodes.length}`);
-    }
-    return found;
-  };
+  const byName = (name: string): AttachedNode => nodeNamed(nodes, name);
   const clients: Client[] = [];
   closing.add('the clients', async () => {
     for (const client of clients) {

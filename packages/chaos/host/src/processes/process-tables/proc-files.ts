@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { basename } from 'node:path';
+import { tried } from '../../child/unless.ts';
 import type { KernelView, ProcessTable } from '../process-table.ts';
 
 /** Linux: files of the kernel, some 20 µs each. */
@@ -61,21 +62,9 @@ function hasVariables(pid: number): boolean {
   return memory !== '0' && (code === '0' || start !== end);
 }
 
-function fileRunBy(pid: number): string | undefined {
-  try {
-    return basename(readlinkSync(`/proc/${pid}/exe`));
-  } catch {
-    return undefined;
-  }
-}
+const fileRunBy = (pid: number): string | undefined => tried(() => basename(readlinkSync(`/proc/${pid}/exe`)));
 
-function contents(name: string): string | undefined {
-  try {
-    return readFileSync(`/proc/${name}`, 'utf8');
-  } catch {
-    return undefined;
-  }
-}
+const contents = (name: string): string | undefined => tried(() => readFileSync(`/proc/${name}`, 'utf8'));
 
 /** Reads /proc/PID/stat (proc(5)). Field 3 is the state, 4 the parent, 5 the group, 20 the threads, and 22 the start time in clock ticks since boot. */
 export function parseStat(text: string): KernelView | null {

@@ -7,7 +7,9 @@
  * Start times are whole seconds: on macOS a pid comes again only after all others up to 99,999. Programs of macOS itself hide their
  * variables.
  */
+
 import { execFile, execFileSync } from 'node:child_process';
+import { tried } from '../../child/unless.ts';
 import type { KernelView, ProcessTable } from '../process-table.ts';
 import { callsOfScan, type Listed, parseScan, parseView, VIEW_COLUMNS, valueIn } from './ps-output.ts';
 
@@ -123,10 +125,5 @@ const outputOf = (words: readonly string[]): Promise<string> =>
   }).catch(() => '');
 
 /** Empty where `ps` fails, as it does for a pid without a process. */
-function outputAtOnce(words: readonly string[]): string {
-  try {
-    return execFileSync('ps', words, { ...options, stdio: ['ignore', 'pipe', 'ignore'] });
-  } catch {
-    return '';
-  }
-}
+const outputAtOnce = (words: readonly string[]): string =>
+  tried(() => execFileSync('ps', words, { ...options, stdio: ['ignore', 'pipe', 'ignore'] })) ?? '';

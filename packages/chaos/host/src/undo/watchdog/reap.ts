@@ -1,6 +1,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, isAbsolute, relative, resolve } from 'node:path';
 import type { ProcessIdentity } from '@qflow/core';
+import { tried } from '../../child/unless.ts';
 import { isAnyStopped, isOfThisBoot, stateOf } from '../../processes/identity.ts';
 import { type Launch, standingFor } from '../../processes/launch.ts';
 import { processesMarked } from '../../processes/marked-processes.ts';
@@ -166,10 +167,4 @@ function isBelow(file: string, journal: string): boolean {
 }
 
 /** Where it really lies; as it stands when it is gone. */
-function real(path: string): string {
-  try {
-    return realpathSync(path);
-  } catch {
-    return resolve(path);
-  }
-}
+const real = (path: string): string => tried(() => realpathSync(path)) ?? resolve(path);

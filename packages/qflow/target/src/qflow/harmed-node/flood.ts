@@ -1,5 +1,6 @@
+import type { MessageRule } from '@qflow/core';
 import type { Clock, Network } from '@qflow/ports';
-import type { MessageRule, MessageRuleCount } from './message-rule.ts';
+import type { MessageRuleCount } from './message-rule.ts';
 import { fillerOf } from './probe-message.ts';
 
 /** Bulk that a node sends besides, until it is ended. */

@@ -1,23 +1,6 @@
+import type { MessageRule } from '@qflow/core';
 import type { NodeIndex } from '@qflow/ports';
 import { sha256 } from './sha256.ts';
-
-/** What is done to messages to one peer, each with probability `share`, as experiments ask for it. */
-export interface MessageRule {
-  /** One rule a peer has this name. */
-  readonly id: string;
-  readonly to: NodeIndex;
-  /** Decides every draw. */
-  readonly seed: number;
-  readonly kind: 'loss' | 'duplication' | 'reordering' | 'corruption' | 'flood';
-  readonly share: number;
-  /** What the messages begin with that it hits, probes apart. Absent: all. */
-  readonly only?: readonly number[] | undefined;
-  /** Of reordering: how much later a message leaves, at most. */
-  readonly byMs: number;
-  /** Of a flood: how much bulk leaves besides, in messages of this size. */
-  readonly bytesPerSecond?: number | undefined;
-  readonly messageBytes?: number | undefined;
-}
 
 /** What a rule has done since it came. */
 export interface MessageRuleCount {

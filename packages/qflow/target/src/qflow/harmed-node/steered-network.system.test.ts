@@ -1,7 +1,7 @@
+import type { MessageRule } from '@qflow/core';
 import type { HostPorts } from '@qflow/engine-host';
 import type { Clock, NetworkListener } from '@qflow/ports';
 import { expect, test } from 'vitest';
-import type { MessageRule } from './message-rule.ts';
 import { steeredNetwork } from './steered-network.ts';
 
 const clock: Clock = {

@@ -1,7 +1,8 @@
+import type { MessageProbe, MessageRule, MessagesProbed } from '@qflow/core';
 import type { HostPorts } from '@qflow/engine-host';
 import type { Clock, NodeIndex, Timer } from '@qflow/ports';
 import { type Flood, startFlood } from './flood.ts';
-import { type MessageRule, MessageRuleAtWork, type MessageRuleCount, type Treatment } from './message-rule.ts';
+import { MessageRuleAtWork, type MessageRuleCount, type Treatment } from './message-rule.ts';
 import { isProbe, readProbe, writeProbe } from './probe-message.ts';
 
 type HostNetwork = HostPorts['network'];
@@ -12,27 +13,9 @@ export interface SteeredNetwork extends HostNetwork {
   rule(rules: readonly MessageRule[] | null): void;
   count(): readonly MessageRuleCount[];
   /** Sends messages that know nothing of rules through this port. Resolves when all have been handed over. */
-  probe(order: ProbeOrder): Promise<void>;
+  probe(order: MessageProbe): Promise<void>;
   /** What has come of a probe here, by sender. */
-  probed(probe: number): readonly Probed[];
-}
-
-export interface ProbeOrder {
-  readonly probe: number;
-  readonly to: readonly NodeIndex[];
-  readonly count: number;
-  readonly everyMs: number;
-  readonly bytes: number;
-}
-
-export interface Probed {
-  readonly from: NodeIndex;
-  /** In the order of sending, how long each took that has come. */
-  readonly delaysMs: readonly number[];
-  /** How often one came that had come before. */
-  readonly doubled: number;
-  /** How many came after one that was sent later. */
-  readonly overtaken: number;
+  probed(probe: number): readonly MessagesProbed[];
 }
 
 interface Arrivals {

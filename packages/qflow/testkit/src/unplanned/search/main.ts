@@ -1,6 +1,6 @@
-import { type Candidate, settingsSchema, worldsOfCorpus } from '@qflow/core';
+import { type Candidate, draw, Search, settingsSchema, worldsOfCorpus } from '@qflow/core';
 import { createRandom } from '@qflow/environments';
-import { draw, Search } from '@qflow/plugin';
+import { qflowRegistry as registry } from '@qflow/plugin';
 import { anythingAtOnce } from '@qflow/suites';
 import { qflow } from '@qflow/targets';
 import { bugsNamed, countIn } from '../arguments.ts';
@@ -31,14 +31,14 @@ type Way = (seed: number) => {
 const chance: Way = (seed) => ({
   next(world) {
     const random = createRandom(seed).stream(`world ${world}`);
-    const configuration = draw({ ...asked, experiment: anythingAtOnce, random });
+    const configuration = draw({ registry, ...asked, experiment: anythingAtOnce, random });
     return { experiment: anythingAtOnce, seed: random.between(0, 0xffff_ffff), configuration };
   },
   learn: () => undefined,
 });
 const corpus = worldsOfCorpus(await asked.target.corpus?.(), 'the corpus of Qflow');
 const search: Way = (seed) =>
-  new Search({ ...asked, experiments: [anythingAtOnce], random: createRandom(seed), corpus });
+  new Search({ registry, ...asked, experiments: [anythingAtOnce], random: createRandom(seed), corpus });
 const ways = { chance, search };
 
 const { path, rivals } = await plant();

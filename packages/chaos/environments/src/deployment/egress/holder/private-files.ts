@@ -7,6 +7,7 @@
  * An ordinary user may not lay an overlay over a folder that has a mount below it. Such a folder is rebuilt, entry by entry. With a disk
  * at /mnt/data, for example, / and /mnt become new folders, while /home, /usr and /mnt/data each get an overlay.
  */
+
 import {
   chmodSync,
   cpSync,
@@ -21,6 +22,7 @@ import {
 } from 'node:fs';
 import { release } from 'node:os';
 import { join } from 'node:path';
+import { tried } from '@qflow/host/child';
 import { run } from '../../linux/programs.ts';
 import { copyFolderItself, isWithin, MOST_COPIED_BYTES, prepareUpperLayer } from './upper-layer.ts';
 
@@ -148,11 +150,7 @@ export class PrivateFiles {
 
   /** Undefined for an entry that this user cannot see, and for one that a look would mount. */
   #statsOf(path: string) {
-    try {
-      return this.#mounts.get(path) === 'autofs' ? undefined : lstatSync(path);
-    } catch {
-      return undefined;
-    }
+    return this.#mounts.get(path) === 'autofs' ? undefined : tried(() => lstatSync(path));
   }
 }
 
@@ -162,13 +160,7 @@ async function inBatches(paths: readonly string[], copy: (path: string) => Promi
 }
 
 /** None where this user may not list them. */
-function namesIn(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
-}
+const namesIn = (folder: string): readonly string[] => tried(() => readdirSync(folder)) ?? [];
 
 /** False where this user may not read the file. */
 function hasCopied(path: string, target: string): boolean {
