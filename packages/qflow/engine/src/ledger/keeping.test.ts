@@ -5,7 +5,8 @@ import { values } from '../merkle/map.ts';
 import { createLedger } from './ledger.ts';
 import type { Operation, Request } from './request.ts';
 import { encodeRequest } from './request-codec.ts';
-import { decodeState, encodeState, type LedgerState, stateRoot } from './state.ts';
+import { type LedgerState, stateRoot } from './state.ts';
+import { throughSnapshot } from './testing/through-snapshot.ts';
 
 const hash = (bytes: Uint8Array): Uint8Array => Uint8Array.from(createHash('sha256').update(bytes).digest());
 const limits = { requestBytes: 64 * 1024, expiryViews: 10_000 };
@@ -71,7 +72,7 @@ describe('executions that are over', () => {
     const chain = new Chain(keptBytes);
     runFlows(chain, 40);
     const other = new Chain(keptBytes);
-    other.state = decodeState(hash, encodeState(chain.state));
+    other.state = throughSnapshot(hash, chain.state);
     other.view = chain.view;
     other.sequence = chain.sequence;
     for (const one of [chain, other]) {

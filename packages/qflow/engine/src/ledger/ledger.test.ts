@@ -6,7 +6,9 @@ import type { Position } from '../consensus/application.ts';
 import { createLedger } from './ledger.ts';
 import type { Operation, Request, Result } from './request.ts';
 import { decodeRequest, encodeRequest, requestBounds } from './request-codec.ts';
-import { decodeState, encodeState, type LedgerState, lookUp, stateRoot } from './state.ts';
+import { ledgerSnapshots } from './snapshot.ts';
+import { type LedgerState, lookUp, stateRoot } from './state.ts';
+import { throughSnapshot } from './testing/through-snapshot.ts';
 
 const hash = (bytes: Uint8Array): Uint8Array => Uint8Array.from(createHash('sha256').update(bytes).digest());
 /** Remembers every result whole: `keeping.test.ts` is about those that do not. */
@@ -204,25 +206,22 @@ describe('the ledger', () => {
     expect(bounded.admits(bounded.genesis(), 12, write(11))).toBe(false);
   });
 
-  test('comes back whole from its encoding, and only from that', () => {
+  test('comes back whole from its snapshot, and only from that', () => {
     fc.assert(
       fc.property(requests, fc.nat(), fc.integer({ min: 1, max: 255 }), (all, place, change) => {
         const { state, stateRoot: root } = run(ledger.genesis(), 3, all);
-        const encoded = encodeState(state);
-        const restored = decodeState(hash, encoded);
+        const restored = throughSnapshot(hash, state);
         expect(stateRoot(hash, restored)).toEqual(root);
         // What follows is the same too: the expiries were rebuilt.
         expect(run(restored, 13, all).stateRoot).toEqual(run(state, 13, all).stateRoot);
 
-        const forged = encoded.slice();
-        forged[place % forged.length] = (forged[place % forged.length] as number) ^ change;
-        let forgedRoot: Uint8Array | null;
-        try {
-          forgedRoot = stateRoot(hash, decodeState(hash, forged));
-        } catch {
-          forgedRoot = null;
+        const snapshots = ledgerSnapshots(hash);
+        for (const piece of snapshots.outline(state, 4_096)) {
+          const forged = (snapshots.write(state, piece) as Uint8Array).slice();
+          expect(snapshots.proves(piece, forged)).toBe(true);
+          forged[place % forged.length] = (forged[place % forged.length] as number) ^ change;
+          expect(snapshots.proves(piece, forged)).toBe(false);
         }
-        expect(forgedRoot).not.toEqual(root);
       }),
     );
   });

@@ -6,7 +6,8 @@ import { noLegs } from './flow-parts.ts';
 import { createLedger } from './ledger.ts';
 import type { Operation, Result, Seen } from './request.ts';
 import { decodeRequest, encodeRequest, lockBounds } from './request-codec.ts';
-import { decodeState, encodeState, type LedgerState, stateRoot } from './state.ts';
+import { type LedgerState, stateRoot } from './state.ts';
+import { throughSnapshot } from './testing/through-snapshot.ts';
 
 const hash = (bytes: Uint8Array): Uint8Array => Uint8Array.from(createHash('sha256').update(bytes).digest());
 const ledger = createLedger(hash);
@@ -139,7 +140,7 @@ test('whatever is asked, no token is given twice, none is good after a greater o
         }
       });
       expect(operations.map((one) => decodeRequest(encoded(one)).operation)).toEqual(operations);
-      expect(stateRoot(hash, decodeState(hash, encodeState(state)))).toEqual(root);
+      expect(stateRoot(hash, throughSnapshot(hash, state))).toEqual(root);
     }),
   );
 });

@@ -6,7 +6,7 @@ import { domain, hashOf } from '../merkle/domain.ts';
 import { createLedger } from './ledger.ts';
 import type { Operation } from './request.ts';
 import { encodeRequest } from './request-codec.ts';
-import { decodeState, encodeState, type LedgerState, stateRoot } from './state.ts';
+import { type LedgerState, stateRoot } from './state.ts';
 
 const hash = (bytes: Uint8Array): Uint8Array => Uint8Array.from(createHash('sha256').update(bytes).digest());
 const ledger = createLedger(hash, defaultLimits);
@@ -43,17 +43,15 @@ test('a pin says how much is kept, until it is taken away', () => {
   expect(state.pins).toBe(null);
 });
 
-test('a state without pins has the root and the encoding that it had before there were any', () => {
+test('a state without pins has a root over the first seven sections', () => {
   const { genesis } = ledger;
   const empty = hashOf(hash, domain.mapEmpty);
   expect(stateRoot(hash, genesis())).toEqual(hashOf(hash, domain.state, ...Array(7).fill(empty)));
-  expect(encodeState(genesis())).toEqual(new Uint8Array(7));
 });
 
-test('a state with pins comes back whole, from its encoding and from a snapshot', () => {
+test('a state with pins comes back whole from a snapshot', () => {
   const { state } = run({ kind: 'write', key: 'k', value: 'v' }, pin);
   const expected = stateRoot(hash, state);
-  expect(stateRoot(hash, decodeState(hash, encodeState(state)))).toEqual(expected);
 
   const snapshots = ledger.snapshots;
   const outline = snapshots?.outline(state, 64) ?? [];

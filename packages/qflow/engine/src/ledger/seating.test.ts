@@ -13,7 +13,7 @@ import { noLegs } from './flow-parts.ts';
 import { createLedger } from './ledger.ts';
 import type { Operation, Result } from './request.ts';
 import { encodeRequest } from './request-codec.ts';
-import { decodeState, encodeState, type LedgerState, stateRoot } from './state.ts';
+import { type LedgerState, stateRoot } from './state.ts';
 
 const validators = 7;
 const world = createWorld({ seed: 1, nodes: validators });
@@ -144,13 +144,12 @@ test('a seat’s oldest proposal gives way to its fifth', () => {
   expect(proposals(chain.state).map(({ change }) => change.seat)).toEqual([1, 2, 3, 4]);
 });
 
-test('a state with seats comes back whole, from its encoding and from a snapshot', () => {
+test('a state with seats comes back whole from a snapshot', () => {
   const chain = new Chain();
   chain.do(accuse(5));
   chain.do(approval(0, release(5, 1)));
   chain.do(approval(1, { kind: 'seat', seat: 2, newcomer }));
   const expected = stateRoot(hash, chain.state);
-  expect(stateRoot(hash, decodeState(hash, encodeState(chain.state)))).toEqual(expected);
 
   const { snapshots } = ledger;
   const outline = snapshots?.outline(chain.state, 64) ?? [];

@@ -6,7 +6,8 @@ import { noLegs } from './flow-parts.ts';
 import { createLedger } from './ledger.ts';
 import type { Operation, ReadVersion, RegisterChange, Result } from './request.ts';
 import { decodeRequest, encodeRequest, requestBounds, transactionBounds } from './request-codec.ts';
-import { decodeState, encodeState, type LedgerState, stateRoot } from './state.ts';
+import { type LedgerState, stateRoot } from './state.ts';
+import { throughSnapshot } from './testing/through-snapshot.ts';
 
 const hash = (bytes: Uint8Array): Uint8Array => Uint8Array.from(createHash('sha256').update(bytes).digest());
 const ledger = createLedger(hash);
@@ -149,7 +150,7 @@ test('any of them come to what they would on a plain map, and back from their en
       expect(results).toEqual(expected);
       expect(operations.map((one) => decodeRequest(encoded(one)).operation)).toEqual(operations);
       // With the table of answers, which every snapshot holds.
-      expect(stateRoot(hash, decodeState(hash, encodeState(state)))).toEqual(root);
+      expect(stateRoot(hash, throughSnapshot(hash, state))).toEqual(root);
     }),
   );
 });
