@@ -36,6 +36,7 @@ export type {
   BlockCopies,
   BlocksView,
   BroadcastView,
+  CreateNode,
   DeliveredEvent,
   DocumentsView,
   FlowsView,

@@ -7,14 +7,21 @@ import type { Hash } from './merkle/domain.ts';
  */
 export function perHash<Value>(make: (hash: Hash) => Value): (hash: Hash) => Value {
   const made = new WeakMap<Hash, Value>();
-  return (hash) => {
-    let value = made.get(hash);
-    if (value === undefined) {
-      value = make(hash);
-      made.set(hash, value);
-    }
-    return value;
-  };
+  return (hash) => getOrMake(made, hash, make);
+}
+
+/** The value under this key, which is made and kept if there is none yet. */
+export function getOrMake<Key, Value>(
+  kept: { get(key: Key): Value | undefined; set(key: Key, value: Value): unknown },
+  key: Key,
+  make: (key: Key) => Value,
+): Value {
+  let value = kept.get(key);
+  if (value === undefined) {
+    value = make(key);
+    kept.set(key, value);
+  }
+  return value;
 }
 
 const longBytes = 1_024;

@@ -93,3 +93,16 @@ export function missedLinks(
     ...come.sort(byIndex).map((peer) => ({ type: 'connected' as const, peer })),
   ];
 }
+
+/** Makes a write that is not tried again. Gives the disk's refusal, or null. Other errors pass. */
+export function refusalOfWrite(write: () => void): StorageFailed | null {
+  try {
+    write();
+    return null;
+  } catch (thrown) {
+    if (thrown instanceof StorageFailed) {
+      return thrown;
+    }
+    throw thrown;
+  }
+}

@@ -1,6 +1,7 @@
-import { type Clock, type Storage, StorageFailed, type Timer, type Trace } from '@qflow/ports';
+import type { Clock, Storage, StorageFailed, Timer, Trace } from '@qflow/ports';
 import { noDigest } from '../consensus/digest.ts';
 import type { Hash } from '../merkle/domain.ts';
+import { refusalOfWrite } from '../retried-writes.ts';
 import type { BlockRules } from '../rules.ts';
 import { type BlockName, nameOf } from './block.ts';
 import { cidOf, digestIn } from './cid.ts';
@@ -46,16 +47,11 @@ export function openBlockDisk({ storage, clock, trace, hash, rules, writeMs }: D
 
   /** Whether the disk did it. */
   function tries(action: () => void): boolean {
-    try {
-      action();
-    } catch (thrown) {
-      if (!(thrown instanceof StorageFailed)) {
-        throw thrown;
-      }
-      fails(thrown);
-      return false;
+    const refusal = refusalOfWrite(action);
+    if (refusal !== null) {
+      fails(refusal);
     }
-    return true;
+    return refusal === null;
   }
 
   function sync(): void {

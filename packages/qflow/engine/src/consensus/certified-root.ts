@@ -1,6 +1,7 @@
 import type { Digest } from '@qflow/ports';
 import { encode } from '../codec/codec.ts';
 import { domain, type Hash, hashOf } from '../merkle/domain.ts';
+import { getOrMake } from '../recent.ts';
 import { type LeaderSchedule, scheduleCodec } from './leader-schedule.ts';
 
 /** Schedules change rarely, and are values. */
@@ -11,10 +12,6 @@ const digests = new WeakMap<LeaderSchedule, Digest>();
  * alone, and a node that takes a snapshot instead of the chain can trust neither without a certificate.
  */
 export function certifiedRoot(hash: Hash, schedule: LeaderSchedule, applicationRoot: Digest): Digest {
-  let digest = digests.get(schedule);
-  if (digest === undefined) {
-    digest = hash(encode(scheduleCodec, schedule));
-    digests.set(schedule, digest);
-  }
+  const digest = getOrMake(digests, schedule, () => hash(encode(scheduleCodec, schedule)));
   return hashOf(hash, domain.certifiedState, digest, applicationRoot);
 }

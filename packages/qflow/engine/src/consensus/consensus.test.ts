@@ -5,7 +5,7 @@ import { contradictions, SmallCluster } from './testing/small-cluster.ts';
 type Value = Readonly<Record<string, unknown>>;
 const valuesOf = (cluster: SmallCluster, event: string, node?: number): readonly Value[] =>
   cluster
-    .of(event)
+    .said(event)
     .filter((traced) => node === undefined || traced.node === node)
     .map(({ value }) => value as Value);
 
@@ -66,7 +66,7 @@ describe('faulty nodes', () => {
       const changes = valuesOf(cluster, 'view-change', 0);
       // Without passing over, each dead leader would fail one view in every turn.
       expect(changes.length).toBeLessThan((40 * dead.length) / nodes);
-      expect(contradictions(cluster.of('vote'))).toEqual([]);
+      expect(contradictions(cluster.said('vote'))).toEqual([]);
     },
   );
 
@@ -134,7 +134,7 @@ describe('faulty nodes', () => {
     cluster.wait(100);
     expect(cluster.finalizes(5, 2)).toBe(true);
     expect(cluster.reaches(15)).toBe(true);
-    expect(contradictions(cluster.of('vote'))).toEqual([]);
+    expect(contradictions(cluster.said('vote'))).toEqual([]);
   });
 });
 
@@ -247,10 +247,10 @@ describe('a node whose disk', () => {
 
     expect(cluster.finalizes(10, 0)).toBe(true);
     expect(cluster.reaches(20)).toBe(true);
-    const later = cluster.of('vote').filter(({ node, atMs }) => node === 2 && atMs > wipedAtMs);
+    const later = cluster.said('vote').filter(({ node, atMs }) => node === 2 && atMs > wipedAtMs);
     expect(later.length).toBeGreaterThan(0);
     expect(later.every(({ value }) => (value as { view: number }).view > untilView)).toBe(true);
-    expect(contradictions(cluster.of('vote'))).toEqual([]);
+    expect(contradictions(cluster.said('vote'))).toEqual([]);
 
     cluster.crash(2);
     cluster.restart(2);
@@ -322,7 +322,7 @@ describe('a node whose disk', () => {
     cluster.crash(1);
     cluster.restart(1);
     expect(cluster.finalizes(5, 1)).toBe(true);
-    expect(contradictions(cluster.of('vote'))).toEqual([]);
+    expect(contradictions(cluster.said('vote'))).toEqual([]);
   });
 
   test('refuses now and then loses no vote and no block, whatever it refuses', () => {
@@ -341,8 +341,8 @@ describe('a node whose disk', () => {
         cluster.world.disk(node).set({ failure: null });
       }
       expect(cluster.reaches(40, 10_000), `seed ${seed}`).toBe(true);
-      expect(cluster.of('storage-recovered').length).toBeGreaterThan(0);
-      expect(contradictions(cluster.of('vote'))).toEqual([]);
+      expect(cluster.said('storage-recovered').length).toBeGreaterThan(0);
+      expect(contradictions(cluster.said('vote'))).toEqual([]);
     }
   });
 

@@ -60,7 +60,7 @@ describe('a leader', () => {
       cluster.wait(cluster.driver(3).core.finalAfterMs / 4);
     }
     expect(cluster.reaches(21)).toBe(true);
-    expect(cluster.of('proposed').map(({ value }) => value)).toMatchObject(
+    expect(cluster.said('proposed').map(({ value }) => value)).toMatchObject(
       [1, 10, 10].map((requests) => ({ requests })),
     );
   });
@@ -74,7 +74,7 @@ describe('a leader', () => {
       cluster.wait(3);
     }
     // A block takes 30 ms, a short wait 20, and a long one 60.
-    expect(3_000 / cluster.of('proposed').length).toBeLessThan(65);
+    expect(3_000 / cluster.said('proposed').length).toBeLessThan(65);
   });
 
   test('waits for nobody longer than it is told to', () => {

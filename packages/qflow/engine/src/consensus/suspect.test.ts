@@ -40,7 +40,7 @@ function beforeRepeatedLeader(seed: number) {
 
 const viewChangesOf = (cluster: SmallCluster, sinceView: number) =>
   cluster
-    .of('view-change')
+    .said('view-change')
     .filter(({ node }) => node === 0)
     .map(({ value }) => value as { view: number; from: number; why: string })
     .filter(({ view }) => view > sinceView);
@@ -59,7 +59,7 @@ test.for([1, 2, 3, 4, 5])('each leader that is cut off costs one timeout, howeve
     { from: leader, why: 'suspicion' },
     { from: next },
   ]);
-  expect(contradictions(cluster.of('vote'))).toEqual([]);
+  expect(contradictions(cluster.said('vote'))).toEqual([]);
 });
 
 test('a leader that is heard again gets its next turn', () => {

@@ -90,9 +90,9 @@ describe('a node that dies at any point of writing its votes', () => {
     fc.assert(
       fc.property(deaths, ({ seed, moment, nth }) => {
         const { cluster } = lifeWithDeath(seed, moment, nth, false);
-        expect(contradictions(cluster.of('vote'))).toEqual([]);
+        expect(contradictions(cluster.said('vote'))).toEqual([]);
         expect(cluster.reaches(12, 30_000)).toBe(true);
-        expect(contradictions(cluster.of('vote'))).toEqual([]);
+        expect(contradictions(cluster.said('vote'))).toEqual([]);
       }),
       { numRuns: 60 },
     );
@@ -103,7 +103,7 @@ describe('a node that dies at any point of writing its votes', () => {
       fc.property(deaths, ({ seed, moment, nth }) => {
         const { cluster } = lifeWithDeath(seed, moment, nth, true);
         expect(cluster.reaches(12, 30_000)).toBe(true);
-        expect(contradictions(cluster.of('vote'))).toEqual([]);
+        expect(contradictions(cluster.said('vote'))).toEqual([]);
       }),
       { numRuns: 60 },
     );

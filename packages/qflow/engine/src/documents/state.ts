@@ -6,6 +6,7 @@ import type { DocumentSettings, EngineConfiguration } from '../configuration.ts'
 import { hex } from '../consensus/digest.ts';
 import { drawClientNumber } from '../gossip/client-number.ts';
 import type { GossipCore, GossipEffect, GossipInput } from '../gossip/gossip.ts';
+import { getOrMake } from '../recent.ts';
 import type { DocumentRules } from '../rules.ts';
 import type { DocumentAnswer, DocumentChange } from './document.ts';
 import { type DocumentMessage, type Listed, nameCodec } from './message.ts';
@@ -155,12 +156,13 @@ export function takeNewClient(core: DocumentCore): void {
 }
 
 export function exchangeWith(core: DocumentCore, peer: NodeIndex): Exchange {
-  let exchange = core.exchanges.get(peer);
-  if (exchange === undefined) {
-    exchange = { theirRoot: null, pull: null, givenUp: 0, broken: null, giving: null };
-    core.exchanges.set(peer, exchange);
-  }
-  return exchange;
+  return getOrMake(core.exchanges, peer, () => ({
+    theirRoot: null,
+    pull: null,
+    givenUp: 0,
+    broken: null,
+    giving: null,
+  }));
 }
 
 /** A replica is another than before. */

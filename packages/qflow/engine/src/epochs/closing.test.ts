@@ -10,7 +10,7 @@ let closing: Closing;
 beforeAll(() => {
   cluster = new SeatedCluster({ seed: 1 }, [3]);
   cluster.admit(4);
-  cluster.run(1_000);
+  cluster.wait(1_000);
   [closing] = cluster.closings(0) as [Closing];
 });
 

@@ -33,7 +33,7 @@ describe('a newcomer takes a seat', () => {
     const cluster = new SeatedCluster({ seed: 1 }, [3]);
     cluster.ask(0, write('k', 'before'));
     cluster.admit(4);
-    cluster.run(1_000);
+    cluster.wait(1_000);
 
     expect(epochsOf(cluster, [0, 1, 2, 4])).toEqual([4, 4, 4, 4]);
     expect(valueAt(cluster, 4, 'k')).toBe('before');
@@ -51,7 +51,7 @@ describe('a newcomer takes a seat', () => {
       }
     });
     cluster.admit(4);
-    cluster.run(5_000, () => answers.length > 0);
+    cluster.wait(5_000, () => answers.length > 0);
 
     expect(answers).toEqual([{ outcome: 'ok', cid: expect.any(String) }]);
   });
@@ -64,7 +64,7 @@ describe('a newcomer takes a seat', () => {
       if (node === 0 && event === 'storage-failed') cluster.world.disk(0).set({ failure: null });
     });
     cluster.admit(4);
-    cluster.run(2_000);
+    cluster.wait(2_000);
 
     expect(cluster.traced.filter(({ event }) => event === 'storage-failed')).toHaveLength(1);
     expect(cluster.nodes[0]!.status()).toMatchObject({ epoch: 4, condition: 'voting' });
@@ -74,21 +74,21 @@ describe('a newcomer takes a seat', () => {
     const cluster = new SeatedCluster({ seed: 2 }, [3, 0]);
     cluster.crash(2);
     cluster.admit(4, [0, 1, 3]);
-    cluster.run(1_000);
+    cluster.wait(1_000);
     expect(epochsOf(cluster, [0, 1, 4])).toEqual([4, 4, 4]);
     cluster.ask(0, write('k', 'later'));
     cluster.restart(2);
-    cluster.run(1_000);
+    cluster.wait(1_000);
     expect(valueAt(cluster, 2, 'k')).toBe('later');
   });
 
   test('who loses its seat keeps the end of the epoch, to tell it once it is back with other keys', () => {
     const cluster = new SeatedCluster({ seed: 2 }, [3]);
     cluster.admit(4);
-    cluster.run(1_000);
+    cluster.wait(1_000);
     cluster.crash(3);
     cluster.restart(3);
-    cluster.run(1_000);
+    cluster.wait(1_000);
 
     expect(cluster.closings(3).map(({ epoch }) => epoch)).toEqual([3]);
     expect(cluster.traced.filter(({ node, event }) => node === 3 && event === 'seat-lost')).toHaveLength(2);
@@ -98,22 +98,22 @@ describe('a newcomer takes a seat', () => {
     const cluster = new SeatedCluster({ seed: 7 }, [3, 0]);
     cluster.crash(2);
     cluster.admit(4, [0, 1, 3]);
-    cluster.run(2_000, () => epochsOf(cluster, [0, 1, 4]).every((epoch) => epoch === 4));
+    cluster.wait(2_000, () => epochsOf(cluster, [0, 1, 4]).every((epoch) => epoch === 4));
     const checkpoint = cluster.nodes[1]!.checkpoint();
     cluster.crash(1);
     cluster.world.disk(1).wipe();
     cluster.restart(2);
     cluster.restart(1, checkpoint);
-    cluster.run(1_000);
+    cluster.wait(1_000);
     cluster.ask(0, write('k', 'so that all vote again'));
     cluster.admit(5, [1, 2, 4]);
-    cluster.run(2_000, () => epochsOf(cluster, [1, 2, 4]).every((epoch) => epoch === 5));
+    cluster.wait(2_000, () => epochsOf(cluster, [1, 2, 4]).every((epoch) => epoch === 5));
     expect(cluster.closings(1).map(({ epoch }) => epoch)).toEqual([4]);
 
     cluster.crash(2);
     cluster.world.disk(2).wipe();
     cluster.restart(2);
-    cluster.run(1_000);
+    cluster.wait(1_000);
 
     expect(cluster.traced.filter(({ event }) => event === 'bad-message')).toEqual([]);
   });
@@ -129,13 +129,13 @@ describe('a newcomer takes a seat', () => {
       }
     });
     cluster.admit(4);
-    cluster.run(2_000, () => crashed.size === 3);
+    cluster.wait(2_000, () => crashed.size === 3);
     // The newcomer has heard of nothing yet.
     expect([...crashed].sort()).toEqual([0, 1, 2]);
     for (const machine of crashed) {
       cluster.restart(machine, cluster.checkpoints.get(machine));
     }
-    cluster.run(1_000);
+    cluster.wait(1_000);
     expect(epochsOf(cluster, [0, 1, 2, 4])).toEqual([4, 4, 4, 4]);
     expect([0, 1, 2].map((machine) => cluster.checkpoints.get(machine)?.epoch)).toEqual([4, 4, 4]);
     expect(valueAt(cluster, 1, 'k')).toBe('kept');
@@ -149,7 +149,7 @@ describe('whoever has all keys of the first epoch signs another end of it', () =
     const cluster = new SeatedCluster({ seed }, [3]);
     cluster.ask(0, write('k', 'true'));
     cluster.admit(4);
-    cluster.run(2_000, () => epochsOf(cluster, [0, 1, 2, 4]).every((epoch) => epoch === 4));
+    cluster.wait(2_000, () => epochsOf(cluster, [0, 1, 2, 4]).every((epoch) => epoch === 4));
     const checkpoint = cluster.nodes[0]!.checkpoint();
     cluster.crash(2);
     cluster.world.disk(2).wipe();
@@ -163,9 +163,9 @@ describe('whoever has all keys of the first epoch signs another end of it', () =
 
   test('who trusts a later epoch does not listen', () => {
     const cluster = wiped(4, true);
-    cluster.run(500);
+    cluster.wait(500);
     cluster.tell(1, 2, cluster.forged());
-    cluster.run(1_000);
+    cluster.wait(1_000);
     expect(valueAt(cluster, 2, 'k')).toBe('true');
     expect(haltsOf(cluster)).toEqual([]);
     expect(cluster.traced.find(({ event }) => event === 'bad-message')).toMatchObject({
@@ -180,17 +180,17 @@ describe('whoever has all keys of the first epoch signs another end of it', () =
     // With one witness of the true end it waits for another. Whoever lost its seat still has the blocks.
     cluster.crash(0);
     cluster.crash(3);
-    cluster.run(500);
+    cluster.wait(500);
     expect(epochsOf(cluster, [2])).toEqual([3]);
     cluster.tell(1, 2, forged);
-    cluster.run(500);
+    cluster.wait(500);
     expect(haltsOf(cluster)).toEqual([[2, expect.stringMatching(/^epoch 3 has two ends, each signed by a quorum/)]]);
   });
 
   test('who lived through the true end goes on', () => {
     const cluster = wiped(6, true);
     cluster.tell(1, 0, cluster.forged());
-    cluster.run(500);
+    cluster.wait(500);
     expect(valueAt(cluster, 0, 'k')).toBe('true');
   });
 });
@@ -201,13 +201,13 @@ test('a node that a checkpoint leads past its own epoch frees the logs of that o
   cluster.ask(0, write('k', 'v'));
   cluster.crash(0);
   cluster.admit(4, [1, 2, 3]);
-  cluster.run(1_000);
+  cluster.wait(1_000);
   cluster.restart(0, cluster.nodes[1]!.checkpoint());
-  cluster.run(1_000);
+  cluster.wait(1_000);
   expect(oldRecords()).toBeGreaterThan(0);
 
   for (let writes = 0; writes < 12; writes += 1) cluster.ask(0, write('other', String(writes)));
-  cluster.run(1_000);
+  cluster.wait(1_000);
 
   expect([oldRecords(), valueAt(cluster, 0, 'k')]).toEqual([0, 'v']);
 });
@@ -216,7 +216,7 @@ test('a node tells of a damaged log of the epoch before, in which its state stil
   const cluster = new SeatedCluster({ seed: 1 }, [3], { snapshots: { ...defaultSnapshots, pauseMs: 10_000 } });
   cluster.ask(0, write('k', 'v'));
   cluster.admit(4);
-  cluster.run(3_000, () => cluster.traced.some(({ node, event }) => node === 0 && event === 'epoch-begun'));
+  cluster.wait(3_000, () => cluster.traced.some(({ node, event }) => node === 0 && event === 'epoch-begun'));
 
   cluster.crash(0);
   cluster.world.disk(0).damage(consensusLogName, 1);
@@ -245,7 +245,7 @@ test('in many worlds with crashes and lost messages, no write is lost and nobody
             }
           });
         }
-        cluster.run(20);
+        cluster.wait(20);
       }
     };
     load(100);

@@ -6,7 +6,7 @@ import type { Node } from '../contract.ts';
 import type { LedgerState } from '../ledger/state.ts';
 import { messageName } from '../message-name.ts';
 import { createNode } from '../node.ts';
-import { askAgainMs } from '../retried-writes.ts';
+import { askAgainMs, refusalOfWrite } from '../retried-writes.ts';
 import { type Rules, soundRules, toleratedFaults } from '../rules.ts';
 import type { SetAside } from '../sync/snapshot-store.ts';
 import { beginLog, forgetEpoch, isKept, takesRoom } from './begin.ts';
@@ -224,15 +224,7 @@ export function createMember(
   };
 
   /** This node may come back with other keys. A peer that was away has to hear this end from f + 1 nodes. */
-  const keepEnd = (closing: Closing): void => {
-    try {
-      record.add(closing);
-    } catch (thrown) {
-      if (!(thrown instanceof StorageFailed)) {
-        throw thrown;
-      }
-    }
-  };
+  const keepEnd = (closing: Closing): void => void refusalOfWrite(() => record.add(closing));
 
   /** Into the last of the epochs after these in which the node has a seat. */
   const goOn = (closings: readonly Closing[], state: LedgerState | null): void => {

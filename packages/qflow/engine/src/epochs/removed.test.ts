@@ -10,7 +10,7 @@ function writesAt(cluster: SeatedCluster, machine: number): unknown[] {
   documents.update('notes', [{ field: 'f', value: 'v' }], hear);
   broadcast.publish('event', hear);
   blocks.put(Uint8Array.of(1), hear);
-  cluster.run(1_000);
+  cluster.wait(1_000);
   return answers;
 }
 
@@ -18,7 +18,7 @@ test('a removed validator refuses every write, also after a restart, and its suc
   const cluster = new SeatedCluster({ seed: 1 }, [3]);
   const refusals = Array(4).fill({ outcome: 'fail', reason: 'removed' });
   cluster.admit(4);
-  cluster.run(3_000);
+  cluster.wait(3_000);
 
   expect(writesAt(cluster, 3)).toEqual(refusals);
   expect(writesAt(cluster, 4)).toMatchObject(Array(4).fill({ outcome: 'ok' }));

@@ -2,6 +2,7 @@ import type { NodeIndex, Random } from '@qflow/ports';
 import type { BroadcastSettings, EngineConfiguration } from '../configuration.ts';
 import { drawClientNumber } from '../gossip/client-number.ts';
 import type { GossipCore, GossipEffect, GossipInput } from '../gossip/gossip.ts';
+import { getOrMake } from '../recent.ts';
 import type { BroadcastRules } from '../rules.ts';
 import { type Clock, type Counts, clockOf, countIn, raise } from './clock.ts';
 import { type BroadcastEvent, isAmong, numberOf, type PublishAnswer } from './event.ts';
@@ -133,12 +134,7 @@ export function forgetOldest(core: BroadcastCore): void {
 }
 
 export function exchangeWith(core: BroadcastCore, peer: NodeIndex): Exchange {
-  let exchange = core.exchanges.get(peer);
-  if (exchange === undefined) {
-    exchange = { theirClock: null, pull: null, early: [], isDistrusted: false };
-    core.exchanges.set(peer, exchange);
-  }
-  return exchange;
+  return getOrMake(core.exchanges, peer, () => ({ theirClock: null, pull: null, early: [], isDistrusted: false }));
 }
 
 /** A peer said what it has delivered. */

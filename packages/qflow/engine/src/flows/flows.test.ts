@@ -98,7 +98,7 @@ describe('a cluster that runs flows', () => {
         task('note', 'return { output: [input.outputs.paid, input.outputs.shipped] };'),
       ),
     );
-    cluster.run(2_000);
+    cluster.wait(2_000);
     expect(cluster.status(execution)).toBe('running');
     expect(cluster.ask({ kind: 'publish-event', event: 'shipped', payload: 'van' })).toEqual({
       kind: 'event-published',
@@ -131,7 +131,7 @@ describe('a cluster that runs flows', () => {
         task('late', "return { output: input.failure.step + ' ' + input.failure.reason };"),
       ),
     );
-    cluster.run(2_500);
+    cluster.wait(2_500);
     expect(cluster.status(execution)).toBe('running');
     expect(cluster.finish(execution).output).toBe('wait timeout');
   });
@@ -192,7 +192,7 @@ describe('a cluster that runs flows', () => {
     expect(control(second, 'abort')).toMatchObject({ kind: 'execution', status: 'aborted' });
     expect(control(second, 'resume')).toMatchObject({ kind: 'refused' });
     cluster.ask({ kind: 'publish-event', event: 'go', payload: null });
-    cluster.run(3_000);
+    cluster.wait(3_000);
     expect(cluster.register('log')).toBeNull();
     expect(control(first, 'resume')).toMatchObject({ kind: 'execution', status: 'running' });
     expect(cluster.finish(first).status).toBe('completed');
@@ -204,7 +204,7 @@ describe('a cluster that runs flows', () => {
     const execution = cluster.start(
       flowText(task('a', appending('log', 'a'), 'onSuccess: b'), task('b', appending('log', 'b'))),
     );
-    cluster.run(1_000, () => cluster.said('step-started').length > 0);
+    cluster.wait(1_000, () => cluster.said('step-started').length > 0);
     const victim = cluster.said('step-started')[0]?.node ?? 0;
     const other = (victim + 1) % 4;
     cluster.world.crash(victim);
@@ -221,14 +221,14 @@ describe('a cluster that runs flows', () => {
       task('b', appending('log', 'b')),
     );
     const execution = cluster.start(text);
-    cluster.run(2_000);
+    cluster.wait(2_000);
     for (const node of cluster.nodes.keys()) {
       cluster.world.crash(node);
     }
     for (const node of cluster.nodes.keys()) {
       cluster.restart(node);
     }
-    cluster.run(200);
+    cluster.wait(200);
     cluster.ask({ kind: 'publish-event', event: 'go', payload: null });
     expect(cluster.finish(execution).status).toBe('completed');
     expect(cluster.register('log')).toBe('ab');
@@ -238,14 +238,14 @@ describe('a cluster that runs flows', () => {
     const snapshots = { everyBlocks: 8, everyBytes: 2 ** 30, keptBlocks: 0, pieceBytes: 500 };
     const cluster = new FlowCluster({ sandbox, snapshots });
     const execution = cluster.start(flowText(task('a', 'throw 1;', 'retryPolicy: { maxAttempts: 2, backoffMs: 500 }')));
-    cluster.run(300);
+    cluster.wait(300);
     cluster.world.crash(3);
     cluster.finish(execution);
     for (let round = 0; round < 20; round += 1) {
       cluster.ask({ kind: 'write', key: 'r', value: `${round}` });
     }
     cluster.restart(3);
-    cluster.run(5_000, () => cluster.said('sync-finished').length > 0);
+    cluster.wait(5_000, () => cluster.said('sync-finished').length > 0);
     expect(cluster.said('sync-finished').map(({ node }) => node)).toEqual([3]);
     expect(cluster.nodes[3]?.flows.underWay()).toBe(0);
   });
@@ -265,14 +265,14 @@ describe('a cluster that runs flows', () => {
       cluster.ask({ kind: 'write', key: 'k', value: String(count) });
     }
     cluster.restart(3);
-    cluster.run(20_000, () => cluster.status(execution, 3) === 'running');
+    cluster.wait(20_000, () => cluster.status(execution, 3) === 'running');
     expect(cluster.said('sync-finished').map(({ node }) => node)).toEqual([3]);
     expect(cluster.nodes[3]?.flows.flow('flow')?.flow.steps.length).toBe(3);
     // A new view has to be final before it votes again; then two others are enough for it.
     for (let count = 0; count < 3; count += 1) {
       cluster.ask({ kind: 'write', key: 'k', value: 'again' });
     }
-    cluster.run(3_000);
+    cluster.wait(3_000);
     cluster.world.crash(0);
     cluster.ask({ kind: 'publish-event', event: 'go', payload: null }, 3);
     expect(cluster.finish(execution, 20_000, 3).status).toBe('completed');
@@ -284,7 +284,7 @@ describe('a cluster that runs flows', () => {
     const cluster = new FlowCluster({ sandbox });
     const execution = cluster.start(flowText(task('a', 'return { output: 1 };')));
     cluster.finish(execution);
-    cluster.run(500);
+    cluster.wait(500);
     const report = cluster.nodes[1]?.flows.execution(execution);
     expect(report?.checkpoints.length).toBe(2);
     const name = report?.checkpoints[1] ?? '';
@@ -305,7 +305,7 @@ describe('a cluster that runs flows', () => {
     const cluster = new FlowCluster({ sandbox });
     const execution = cluster.start(flowText(task('a', 'return { output: 1 };')));
     cluster.finish(execution);
-    cluster.run(500);
+    cluster.wait(500);
     const cid = cluster.nodes[1]?.flows.execution(execution)?.checkpoints.at(-1) ?? '';
     const { length: size } = cluster.nodes[2]?.flows.checkpoint(cid) ?? [];
     const { digest, codec } = readCid(cid) as Identified;
@@ -314,7 +314,7 @@ describe('a cluster that runs flows', () => {
 
     const blocks = [{ digest: digest as Uint8Array, size }];
     expect(cluster.ask({ kind: 'pin', codec, blocks })).toEqual({ kind: 'pinned', cid, blocks: 1, bytes: size });
-    cluster.run(1_000);
+    cluster.wait(1_000);
     expect(holders()).toHaveLength(2);
     expect(cluster.nodes[0]?.blocks.pins().pins).toEqual([{ cid, blocks: 1, bytes: size }]);
   });
@@ -328,7 +328,7 @@ describe('a cluster that runs flows', () => {
       const operation = { kind: 'start-flow', flow: 'flow', version: null, input, startedAtMs } as const;
       const request = { client: 'again', sequence: 1, expiresAfterView: 9_000, operation };
       cluster.nodes[node]?.submit(request, (answer) => heard.push(answer));
-      cluster.run(1_000);
+      cluster.wait(1_000);
     };
     start(0, 1);
     start(1, 2);
@@ -339,10 +339,10 @@ describe('a cluster that runs flows', () => {
     for (let block = 0; block < 8; block += 1) {
       cluster.ask({ kind: 'write', key: 'k', value: `${block}` });
     }
-    cluster.run(1_000);
+    cluster.wait(1_000);
     cluster.world.crash(3);
     cluster.restart(3);
-    cluster.run(1_000);
+    cluster.wait(1_000);
     start(3, 4);
     start(3, 5, 'another input');
     expect(heard.slice(3)).toMatchObject([
@@ -440,9 +440,9 @@ describe('a cluster that runs flows', () => {
       'retryPolicy: { maxAttempts: 2, backoffMs: 500 }, onSuccess: wait, onFailure: wait',
     );
     const execution = cluster.start(flowText(failing, '{ id: wait, type: event-trigger, event: go }'));
-    cluster.run(300);
+    cluster.wait(300);
     expect(cluster.nodes.map(({ flows }) => flows.underWay())).toEqual([1, 1, 1, 1]);
-    cluster.run(2_000);
+    cluster.wait(2_000);
     expect(cluster.nodes.map(({ flows }) => flows.underWay())).toEqual([0, 0, 0, 0]);
     expect(cluster.status(execution)).toBe('running');
   });
@@ -452,7 +452,7 @@ describe('a cluster that runs flows', () => {
     const cluster = new FlowCluster({ sandbox, rules });
     // The step must outlast the response to its start.
     const execution = cluster.start(flowText(task('a', 'for (let turn = 0; turn < 100000; turn++);')));
-    cluster.run(1_000, () => cluster.said('step-started').length > 0);
+    cluster.wait(1_000, () => cluster.said('step-started').length > 0);
     const victim = cluster.said('step-started')[0]?.node ?? 0;
     cluster.world.crash(victim);
     expect(cluster.finish(execution, 20_000, (victim + 1) % 4).status).toBe('running');

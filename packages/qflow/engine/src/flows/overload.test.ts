@@ -30,7 +30,7 @@ function startAtRate(cluster: FlowCluster, perSecond: number, forMs: number) {
       { client: 'eager', sequence, expiresAfterView: 50_000, operation },
       (answer) => answer.outcome === 'fail' && refused.push(answer.reason),
     );
-    cluster.run(1_000 / perSecond);
+    cluster.wait(1_000 / perSecond);
   }
   return refused;
 }
@@ -76,13 +76,13 @@ describe('a cluster that is asked for more flows than it can run', () => {
     for (let sequence = 1; sequence <= 31; sequence += 1) {
       startOneMore(sequence);
     }
-    cluster.run(1_000, () => answers.length === 31);
+    cluster.wait(1_000, () => answers.length === 31);
     expect(new Set(answers)).toEqual(new Set(['ok']));
     startOneMore(32);
     expect(answers.at(-1)).toBe('overloaded');
     cluster.ask({ kind: 'control-execution', execution: first, control: 'abort' }, 1);
     startOneMore(33);
-    cluster.run(1_000, () => answers.length === 33);
+    cluster.wait(1_000, () => answers.length === 33);
     expect(answers.at(-1)).toBe('ok');
   });
 });

@@ -8,7 +8,7 @@ const wait = (more = ''): string => flowText(`{ id: wait, type: event-trigger, e
 
 function restartAll(cluster: FlowCluster, downMs: number): void {
   for (const node of cluster.nodes.keys()) cluster.world.crash(node);
-  cluster.run(downMs);
+  cluster.wait(downMs);
   for (const node of cluster.nodes.keys()) cluster.restart(node);
 }
 
@@ -23,7 +23,7 @@ function secondsOf(flow: string, meanwhile: (cluster: FlowCluster) => void, node
 
 function restartThrice(cluster: FlowCluster): void {
   for (let round = 0; round < 3; round++) {
-    cluster.run(4_000);
+    cluster.wait(4_000);
     restartAll(cluster, 1_000);
   }
 }
@@ -40,7 +40,7 @@ test('a backoff keeps its deadline over restarts', () => {
 
 test('a wait that ran out while the cluster was down ends at its start', () => {
   const outage = (cluster: FlowCluster): void => {
-    cluster.run(1_000);
+    cluster.wait(1_000);
     restartAll(cluster, 29_000);
   };
 
@@ -49,7 +49,7 @@ test('a wait that ran out while the cluster was down ends at its start', () => {
 
 test('a loop that comes back to a wait gets the whole timeout again', () => {
   const loop = (cluster: FlowCluster): void => {
-    cluster.run(10_000);
+    cluster.wait(10_000);
     cluster.ask({ kind: 'publish-event', event: 'go', payload: null });
     restartThrice(cluster);
   };

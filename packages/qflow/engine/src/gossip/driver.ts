@@ -1,15 +1,7 @@
-import {
-  type Json,
-  type Log,
-  type Network,
-  type Ports,
-  StorageFailed,
-  type Timer,
-  type TrafficClass,
-} from '@qflow/ports';
+import type { Json, Log, Network, Ports, Timer, TrafficClass } from '@qflow/ports';
 import { type Codec, decode, encode, readMessage } from '../codec/codec.ts';
 import { Malformed } from '../codec/malformed.ts';
-import { askAgainMs, missedLinks, RetriedWrites } from '../retried-writes.ts';
+import { askAgainMs, missedLinks, RetriedWrites, refusalOfWrite } from '../retried-writes.ts';
 import type { GossipCore, GossipEffect, GossipInput, GossipTimer } from './gossip.ts';
 
 interface Failed {
@@ -127,16 +119,12 @@ export function createGossip<Asked, Record, Message, Answer extends { readonly o
   const compact = (effects: Effects): void => {
     for (const effect of effects) {
       if (effect.type === 'compact') {
-        try {
+        refusalOfWrite(() => {
           log.replace(effect.records.map((record) => encode(recordCodec, record)));
           unsynced = [];
           const { event, value } = parts.compacted(effect.records);
           trace.emit(event, value);
-        } catch (thrown) {
-          if (!(thrown instanceof StorageFailed)) {
-            throw thrown;
-          }
-        }
+        });
       }
     }
   };

@@ -1,5 +1,6 @@
 import type { Crypto } from '@qflow/ports';
 import type { LegCertificates } from '../flows/leg.ts';
+import { getOrMake } from '../recent.ts';
 import { type Approval, approvalHolds } from './approval.ts';
 import { convicts, type Evidence } from './evidence.ts';
 import type { Seats } from './seat.ts';
@@ -40,15 +41,7 @@ export function seatJudge(
   flawOf: SeatJudge['flawOf'] = fixedSeats,
 ): SeatJudge {
   const judged = new WeakMap<object, boolean>();
-  const once = (what: object, judge: () => boolean): boolean => {
-    const known = judged.get(what);
-    if (known !== undefined) {
-      return known;
-    }
-    const found = judge();
-    judged.set(what, found);
-    return found;
-  };
+  const once = (what: object, judge: () => boolean): boolean => getOrMake(judged, what, judge);
   return {
     validators: place.validators,
     epoch: place.epoch,

@@ -1,7 +1,8 @@
 import type { Ports } from '@qflow/ports';
-import { createWorld, type LinkQuality, type Traced, type UnsyncedFate, type World } from '@qflow/simulation';
+import type { LinkQuality, Traced } from '@qflow/simulation';
 import { defaultLimits, type EngineConfiguration, type Timing } from '../../configuration.ts';
 import { soundRules } from '../../rules.ts';
+import { TracedCluster } from '../../testing/traced-cluster.ts';
 import type { HeldBlock } from '../chain.ts';
 import { createDriver, type Driver } from '../driver.ts';
 import { initializeLog } from '../vote-log.ts';
@@ -21,20 +22,15 @@ export interface SmallClusterSettings {
 }
 
 /** Consensus alone, over the counting application, in a simulated world. */
-export class SmallCluster {
-  readonly world: World;
-  readonly traced: Traced[] = [];
+export class SmallCluster extends TracedCluster {
   readonly #settings: SmallClusterSettings;
   readonly #drivers: (Driver<Count> | undefined)[] = [];
   #requests = 0;
 
   constructor(settings: SmallClusterSettings) {
-    this.#settings = settings;
     const { seed = 1, nodes, link = {}, silenceDetectedMs = 300 } = settings;
-    this.world = createWorld({ seed, nodes, link, transport: { silenceDetectedMs } });
-    this.world.onTrace((event) => {
-      this.traced.push(event);
-    });
+    super({ seed, nodes, link, transport: { silenceDetectedMs } });
+    this.#settings = settings;
   }
 
   configuration(self: number): EngineConfiguration {
@@ -58,10 +54,6 @@ export class SmallCluster {
       this.#run(index, ports);
     }
     return this;
-  }
-
-  crash(index: number, unsynced: UnsyncedFate = 'lost'): void {
-    this.world.crash(index, { unsynced });
   }
 
   restart(index: number, application = countingApplication): void {
@@ -89,9 +81,7 @@ export class SmallCluster {
 
   /** Lets time pass until every living node has so many requests final; false when it takes longer. */
   reaches(total: number, withinMs = 10_000, indices: readonly number[] = this.living()): boolean {
-    const untilMs = this.world.clock.monotonicMs() + withinMs;
-    const until = (): boolean => indices.every((index) => this.total(index) === total);
-    return this.world.run({ untilMs, until }) === 'condition';
+    return this.until(() => indices.every((index) => this.total(index) === total), withinMs);
   }
 
   /** Submits requests one after the other, each once the one before is final at the node. */
@@ -106,26 +96,14 @@ export class SmallCluster {
     return true;
   }
 
-  wait(ms: number): void {
-    this.world.run({ untilMs: this.world.clock.monotonicMs() + ms });
-  }
-
   /** Whether nothing happens any more once all is done: no timer, no message. */
   fallsSilent(withinMs = 60_000): boolean {
     const untilMs = this.world.clock.monotonicMs() + withinMs;
     return this.world.run({ until: () => this.world.clock.monotonicMs() > untilMs }) === 'idle';
   }
 
-  indices(): readonly number[] {
-    return Array.from({ length: this.#settings.nodes }, (_, index) => index);
-  }
-
   living(): readonly number[] {
     return this.indices().filter((index) => this.#drivers[index] !== undefined && this.world.isAlive(index));
-  }
-
-  of(event: string): readonly Traced[] {
-    return this.traced.filter((traced) => traced.event === event);
   }
 
   #run(index: number, world: Ports, application = countingApplication): void {

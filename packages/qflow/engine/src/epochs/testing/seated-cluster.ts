@@ -1,5 +1,5 @@
 import type { Crypto, Network, NetworkListener, NodeIndex, Ports, Verifier } from '@qflow/ports';
-import { createWorld, idealCrypto, type Traced, type World, type WorldSettings } from '@qflow/simulation';
+import { idealCrypto, type WorldSettings } from '@qflow/simulation';
 import { defaultLimits, type EngineConfiguration } from '../../configuration.ts';
 import { withVoters } from '../../consensus/testing/voter-keys.ts';
 import { initializeLog } from '../../consensus/vote-log.ts';
@@ -7,6 +7,7 @@ import type { Answer } from '../../ledger/answer.ts';
 import type { Operation, Request } from '../../ledger/request.ts';
 import { approve } from '../../seats/approval.ts';
 import type { Change, Seat, Seats } from '../../seats/seat.ts';
+import { TracedCluster } from '../../testing/traced-cluster.ts';
 import type { Checkpoint } from '../checkpoint.ts';
 import { claimedEnd } from '../claimed-end.ts';
 import type { Closing } from '../closing.ts';
@@ -19,10 +20,8 @@ const place = { cluster: 'seated', epoch: 3 };
 const validators = 4;
 
 /** Four seats, and more machines than seats: whoever has no seat yet runs too, and waits for one. */
-export class SeatedCluster {
-  readonly world: World;
+export class SeatedCluster extends TracedCluster {
   readonly nodes: Member[] = [];
-  readonly traced: Traced[] = [];
   /** What each machine was told to keep beside its disk. */
   readonly checkpoints = new Map<number, Checkpoint>();
   /** Of each machine. */
@@ -37,23 +36,18 @@ export class SeatedCluster {
     newcomers: readonly NodeIndex[],
     settings: Partial<EngineConfiguration> = {},
   ) {
+    super({ ...world, nodes: validators + newcomers.length });
     this.#seatOf = [...Array.from({ length: validators }, (_, seat) => seat), ...newcomers];
-    this.world = createWorld({ ...world, nodes: this.#seatOf.length });
     this.#settings = settings;
-    this.world.onTrace((traced) => this.traced.push(traced));
     this.#seatOf.forEach((_, machine) => {
       const ports = this.world.node(machine);
       initializeLog(ports.storage, this.#configurationOf(machine), ports.crypto);
       this.nodes.push(this.#begin(machine, ports));
     });
-    this.run(200);
+    this.wait(200);
   }
 
-  run(ms: number, until?: () => boolean): void {
-    this.world.run({ untilMs: this.world.clock.monotonicMs() + ms, ...(until && { until }) });
-  }
-
-  crash(machine: number): void {
+  override crash(machine: number): void {
     this.world.crash(machine);
   }
 
@@ -97,7 +91,7 @@ export class SeatedCluster {
     this.nodes[machine]?.submit(this.request(operation), (answer) => {
       heard = answer;
     });
-    this.run(withinMs, () => heard !== undefined);
+    this.wait(withinMs, () => heard !== undefined);
     return heard;
   }
 

@@ -1,5 +1,4 @@
-import type { Json, Ports, Sandbox, StepRunner } from '@qflow/ports';
-import { createWorld, type Traced, type World } from '@qflow/simulation';
+import type { Json, Sandbox, StepRunner } from '@qflow/ports';
 import { defaultLimits, type EngineConfiguration, type SnapshotSettings } from '../../configuration.ts';
 import { initializeLog } from '../../consensus/vote-log.ts';
 import type { ExecutionReport, Node } from '../../contract.ts';
@@ -7,14 +6,13 @@ import type { Answer } from '../../ledger/answer.ts';
 import type { Operation, Result } from '../../ledger/request.ts';
 import { createNode } from '../../node.ts';
 import { type Rules, soundRules } from '../../rules.ts';
+import { TracedCluster } from '../../testing/traced-cluster.ts';
 import type { Flow } from '../flow.ts';
 import { parseFlow } from '../parse-flow.ts';
 
 /** Validators in a simulated world that run flows. */
-export class FlowCluster {
-  readonly world: World;
+export class FlowCluster extends TracedCluster {
   readonly nodes: Node[] = [];
-  readonly events: Traced[] = [];
   readonly #rules: Rules;
   readonly #snapshots: SnapshotSettings | undefined;
   #sequence = 0;
@@ -26,7 +24,6 @@ export class FlowCluster {
     rules = soundRules,
     byzantineNode,
     snapshots,
-    wrap = (ports) => ports,
   }: {
     seed?: number;
     nodes?: number;
@@ -35,24 +32,17 @@ export class FlowCluster {
     /** A node whose steps come to something else than they do. */
     byzantineNode?: number;
     snapshots?: SnapshotSettings;
-    /** Changes the ports of a node until its first restart. */
-    wrap?: (ports: Ports, self: number) => Ports;
   }) {
+    super({ seed, nodes, sandbox });
     this.#rules = rules;
     this.#snapshots = snapshots;
-    this.world = createWorld({ seed, nodes, sandbox });
-    this.world.onTrace((traced) => this.events.push(traced));
     for (let self = 0; self < nodes; self += 1) {
-      const ports = wrap(this.world.node(self), self);
+      const ports = this.world.node(self);
       initializeLog(ports.storage, this.#configuration(self), ports.crypto);
       const own = self === byzantineNode ? { ...ports, steps: lyingSteps(ports.steps) } : ports;
       this.nodes.push(createNode(own, this.#configuration(self), rules));
     }
-    this.run(100);
-  }
-
-  run(forMs: number, until?: () => boolean): void {
-    this.world.run({ untilMs: this.world.clock.monotonicMs() + forMs, ...(until === undefined ? {} : { until }) });
+    this.wait(100);
   }
 
   restart(self: number): void {
@@ -66,7 +56,7 @@ export class FlowCluster {
     this.nodes[node]?.submit({ client: 'tester', sequence, expiresAfterView: 10_000, operation }, (answer) => {
       heard = answer;
     });
-    this.run(10_000, () => heard !== undefined);
+    this.wait(10_000, () => heard !== undefined);
     if (heard?.outcome !== 'ok') {
       throw new Error(`no answer to ${operation.kind}: ${JSON.stringify(heard)}`);
     }
@@ -91,7 +81,7 @@ export class FlowCluster {
   /** Waits until the execution is over at a node, or that many virtual milliseconds. */
   finish(execution: string, withinMs = 20_000, node = 0): ExecutionReport['execution'] {
     const report = () => this.nodes[node]?.flows.execution(execution)?.execution;
-    this.run(withinMs, () => !['running', 'paused'].includes(report()?.status ?? 'running'));
+    this.wait(withinMs, () => !['running', 'paused'].includes(report()?.status ?? 'running'));
     const found = report();
     if (found === undefined) {
       throw new Error(`there is no execution ${execution}`);
@@ -115,11 +105,6 @@ export class FlowCluster {
   register(key: string, node = 0): string | null {
     const result = this.ask({ kind: 'read', key }, node);
     return result.kind === 'value' ? result.value : null;
-  }
-
-  /** Values of the events of one name, of all nodes in the order of time. */
-  said(event: string): Traced[] {
-    return this.events.filter((traced) => traced.event === event);
   }
 
   #configuration(self: number): EngineConfiguration {

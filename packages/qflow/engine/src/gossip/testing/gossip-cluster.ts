@@ -1,6 +1,7 @@
 import type { Network, Ports } from '@qflow/ports';
-import { createWorld, type Traced, type World, type WorldSettings } from '@qflow/simulation';
+import type { WorldSettings } from '@qflow/simulation';
 import { defaultLimits, defaultTiming, type EngineConfiguration } from '../../configuration.ts';
+import { TracedCluster } from '../../testing/traced-cluster.ts';
 
 /** What such a cluster needs of its nodes. */
 interface Gossiping {
@@ -22,9 +23,7 @@ type Create<Driver> = (parts: {
 }) => Driver;
 
 /** One part of the engine alone on every node of a world: no consensus, no flows. */
-export class GossipCluster<Driver extends Gossiping> {
-  readonly world: World;
-  readonly events: Traced[] = [];
+export class GossipCluster<Driver extends Gossiping> extends TracedCluster {
   readonly #nodes: Driver[] = [];
   readonly #wrap: NonNullable<GossipClusterSettings['wrap']>;
   readonly #create: Create<Driver>;
@@ -33,10 +32,9 @@ export class GossipCluster<Driver extends Gossiping> {
     { seed = 1, nodes = 4, wrap = (network) => network, ...of }: GossipClusterSettings,
     create: Create<Driver>,
   ) {
+    super({ transport: { silenceDetectedMs: 300 }, ...of, seed, nodes });
     this.#wrap = wrap;
     this.#create = create;
-    this.world = createWorld({ transport: { silenceDetectedMs: 300 }, ...of, seed, nodes });
-    this.world.onTrace((traced) => this.events.push(traced));
     for (let self = 0; self < nodes; self += 1) {
       this.#run(self, this.world.node(self));
     }
@@ -45,10 +43,6 @@ export class GossipCluster<Driver extends Gossiping> {
 
   node(index: number): Driver {
     return this.#nodes[index] as Driver;
-  }
-
-  wait(forMs: number, until?: () => boolean): void {
-    this.world.run({ untilMs: this.world.clock.monotonicMs() + forMs, ...(until === undefined ? {} : { until }) });
   }
 
   /** Whether all living nodes have the same, and know it. */
@@ -76,10 +70,6 @@ export class GossipCluster<Driver extends Gossiping> {
 
   restart(index: number): void {
     this.#run(index, this.world.restart(index));
-  }
-
-  said(event: string): Traced[] {
-    return this.events.filter((traced) => traced.event === event);
   }
 
   #between(aside: readonly number[], act: (one: number, other: number) => void): void {

@@ -1,5 +1,5 @@
 import type { Json, Ports } from '@qflow/ports';
-import { createWorld, type LinkQuality, type Traced, type UnsyncedFate, type World } from '@qflow/simulation';
+import type { LinkQuality } from '@qflow/simulation';
 import { defaultLimits, type EngineConfiguration, type SnapshotSettings } from '../../configuration.ts';
 import { initializeLog } from '../../consensus/vote-log.ts';
 import type { Node } from '../../contract.ts';
@@ -7,6 +7,7 @@ import type { Answer } from '../../ledger/answer.ts';
 import type { Operation, Request } from '../../ledger/request.ts';
 import { createNode } from '../../node.ts';
 import { type Rules, soundRules } from '../../rules.ts';
+import { TracedCluster } from '../../testing/traced-cluster.ts';
 
 export interface SyncingClusterSettings {
   readonly seed?: number | string;
@@ -22,20 +23,15 @@ export interface SyncingClusterSettings {
 const smallSnapshots: SnapshotSettings = { everyBlocks: 8, everyBytes: 2 ** 30, keptBlocks: 0, pieceBytes: 200 };
 
 /** Whole nodes with small snapshots in a simulated world. */
-export class SyncingCluster {
-  readonly world: World;
-  readonly traced: Traced[] = [];
+export class SyncingCluster extends TracedCluster {
   readonly #settings: SyncingClusterSettings;
   readonly #nodes: (Node | undefined)[] = [];
   #requests = 0;
 
   constructor(settings: SyncingClusterSettings = {}) {
-    this.#settings = settings;
     const { seed = 1, nodes = 4, link = {} } = settings;
-    this.world = createWorld({ seed, nodes, link, transport: { silenceDetectedMs: 300 } });
-    this.world.onTrace((traced) => {
-      this.traced.push(traced);
-    });
+    super({ seed, nodes, link, transport: { silenceDetectedMs: 300 } });
+    this.#settings = settings;
     for (const index of this.indices()) {
       const ports = this.world.node(index);
       initializeLog(ports.storage, this.configuration(index), ports.crypto);
@@ -62,10 +58,6 @@ export class SyncingCluster {
       throw new Error(`Node ${index} was never started.`);
     }
     return node;
-  }
-
-  crash(index: number, unsynced: UnsyncedFate = 'lost'): void {
-    this.world.crash(index, { unsynced });
   }
 
   restart(index: number): void {
@@ -100,14 +92,6 @@ export class SyncingCluster {
     return true;
   }
 
-  until(condition: () => boolean, withinMs = 20_000): boolean {
-    return this.world.run({ untilMs: this.world.clock.monotonicMs() + withinMs, until: condition }) === 'condition';
-  }
-
-  wait(ms: number): void {
-    this.world.run({ untilMs: this.world.clock.monotonicMs() + ms });
-  }
-
   height(index: number): number {
     return this.node(index).status().finalized.height;
   }
@@ -120,17 +104,13 @@ export class SyncingCluster {
     }, withinMs);
   }
 
-  indices(): readonly number[] {
-    return Array.from({ length: this.#settings.nodes ?? 4 }, (_, index) => index);
-  }
-
   living(): readonly number[] {
     return this.indices().filter((index) => this.world.isAlive(index));
   }
 
   of(event: string, node?: number): readonly { readonly [field: string]: Json }[] {
-    return this.traced
-      .filter((traced) => traced.event === event && (node === undefined || traced.node === node))
+    return this.said(event)
+      .filter((traced) => node === undefined || traced.node === node)
       .map(({ value }) => value as { readonly [field: string]: Json });
   }
 
