@@ -10,6 +10,7 @@ import {
   RuleRefused,
 } from '@qflow/core';
 import { hostClock } from '@qflow/host';
+import { recordRule, ruleIds } from '../link-rules.ts';
 import { probeLink } from './probe-link.ts';
 import { counterName, linkCapabilities, packetLinksOf, rulesetOf, TRAFFIC } from './ruleset.ts';
 import { type Sidecar, type SidecarHost, sidecarPool } from './sidecars.ts';
@@ -42,7 +43,6 @@ export function containerLinks(network: ContainerNetwork): ContainerLinks {
   const carried = new Map<string, Map<Sidecar, number>>();
   // No process of this machine holds the rules, so the watchdog finds the holder gone.
   const holder = { pid: 1, startTime: randomUUID(), bootId: 'sidecars' };
-  let ids = 0;
 
   const ruledLinks = () => [...rules.values()].flatMap(packetLinksOf);
   const pool = sidecarPool(network, (node, reason) => {
@@ -121,24 +121,23 @@ export function containerLinks(network: ContainerNetwork): ContainerLinks {
     sidecar,
     refresh: () => synchronize(true),
     holder: () => holder,
-    newRuleId: () => `rule-${++ids}`,
+    newRuleId: ruleIds(),
 
     async apply(applied) {
       const refusal = refusalOf(applied);
       if (refusal !== null) throw new RuleRefused(refusal);
-      const { id, links } = applied;
+      const { id } = applied;
       const rule = linkRuleSchema.parse(applied.rule);
       // A rule that reached only some sidecars stays listed, for its undo.
       rules.set(id, { ...applied, rule });
       await synchronize();
-      const value = { rule: id, links: plain(links), what: { ...rule } as never };
-      history.faultEvent({ f: `links.${rule.kind}`, value, phase: 'invoked' });
+      recordRule(history, `links.${rule.kind}`, applied, { what: { ...rule } });
     },
 
     async remove(id) {
-      const links = rules.get(id)?.links;
+      const taken = rules.get(id);
       rules.delete(id);
-      if (links) history.faultEvent({ f: 'links.remove', value: { rule: id, links: plain(links) }, phase: 'invoked' });
+      if (taken) recordRule(history, 'links.remove', taken);
       await synchronize();
     },
 

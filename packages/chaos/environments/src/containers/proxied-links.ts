@@ -10,6 +10,7 @@ import {
   RuleRefused,
 } from '@qflow/core';
 import type { ProxyRule } from '../deployment/links/rule.ts';
+import { recordRule } from '../link-rules.ts';
 import { type CallProxies, onRunClock, timedBy } from './call-proxies.ts';
 
 /** Faults that no rule on packets can inject. */
@@ -26,12 +27,6 @@ export function withProxies(
 ): LinkControl {
   const agents = [...proxies.callers.values()];
   const applied = new Map<string, AppliedRule>();
-  const record = (f: string, { id, links }: AppliedRule, more = {}): void =>
-    history.faultEvent({
-      f,
-      value: { rule: id, links: links.map(({ from, to }) => ({ from, to })), ...more },
-      phase: 'invoked',
-    });
 
   return {
     ...packets,
@@ -51,12 +46,12 @@ export function withProxies(
           return agent.call('apply', { id, rule, seed, connectionShare }, own);
         }),
       );
-      record(`links.${rule.kind}`, wanted, { what: rule });
+      recordRule(history, `links.${rule.kind}`, wanted, { what: rule });
     },
 
     async remove(id) {
       if (!applied.has(id)) return packets.remove(id);
-      record('links.remove', applied.get(id)!);
+      recordRule(history, 'links.remove', applied.get(id)!);
       await Promise.all(agents.map((agent) => agent.call('remove', id)));
       applied.delete(id);
     },

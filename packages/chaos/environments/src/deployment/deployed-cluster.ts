@@ -1,9 +1,10 @@
 import { existsSync } from 'node:fs';
-import type { Client, Cluster, ProcessIdentity, ResidueFinding } from '@qflow/core';
+import type { Cluster, ProcessIdentity, ResidueFinding } from '@qflow/core';
 import { hostClock, readHost } from '@qflow/host';
 import { createRandom } from '@qflow/simulation';
 import { fileServersOf } from '../disks/volume-control.ts';
 import { nodeNamed } from '../node-named.ts';
+import { clientsOf } from './clients.ts';
 import { type DeployedNodes, observeAt } from './deployed-nodes.ts';
 import { egressControl } from './egress/egress-control.ts';
 import { faultControls } from './fault-controls.ts';
@@ -18,7 +19,8 @@ export function deployedCluster(infrastructure: Infrastructure, deployed: Deploy
   const { request, closing, directory, mark, journal, watchdog, runtime, network, probe, prepared } = infrastructure;
   const { target, size, seed } = request;
   const { nodes } = deployed;
-  const client = clientsOf(infrastructure, nodes);
+  const endpoints = () => nodes.map(({ endpoint }, index) => network.forClients(index, endpoint()));
+  const client = clientsOf(target, prepared, closing, endpoints);
   const helpers = helperPrograms(prepared, mark, (process) => journal.registerEnd(process));
   const controls = faultControls(infrastructure, deployed, { client, startHelper: helpers.startHelper });
   const byName = (name: string): NodeProcess => nodeNamed(nodes, name);
@@ -68,30 +70,6 @@ export function deployedCluster(infrastructure: Infrastructure, deployed: Deploy
       isStopped = true;
       await closing.now();
     },
-  };
-}
-
-function clientsOf(
-  { request: { target }, closing, network, prepared }: Infrastructure,
-  nodes: readonly NodeProcess[],
-): Cluster['client'] {
-  const clients: Client[] = [];
-  closing.add('the clients', async () => {
-    for (const client of clients) {
-      client.close();
-    }
-  });
-  return (node) => {
-    if (prepared.client === undefined) {
-      throw new Error(`The target "${target.name}" has no client`);
-    }
-    const client = prepared.client({
-      name: `client-${clients.length + 1}`,
-      first: node.index,
-      endpoints: () => nodes.map(({ endpoint }, index) => network.forClients(index, endpoint())),
-    });
-    clients.push(client);
-    return client;
   };
 }
 

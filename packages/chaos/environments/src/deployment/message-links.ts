@@ -13,6 +13,7 @@ import {
   type ProbeRequest,
   RuleRefused,
 } from '@qflow/core';
+import { recordRule } from '../link-rules.ts';
 import { probeMessages } from './message-probe.ts';
 import type { NodeProcess } from './node-process.ts';
 import { ofMessages, type SelfHarm } from './self-harm.ts';
@@ -51,15 +52,6 @@ export function messageLinks({ links, nodes, told, asked, history }: Parts): Lin
     );
   }
 
-  const recordEvent = (f: string, { id, links: on, rule }: AppliedRule): void => {
-    const what = f === 'links.remove' ? {} : { what: { ...rule } as never };
-    history.faultEvent({
-      f,
-      value: { rule: id, links: on.map(({ from, to }) => ({ from, to })), ...what },
-      phase: 'invoked',
-    });
-  };
-
   return {
     ...links,
     holder: (kind) => (kinds.includes(kind) ? undefined : links.holder(kind)),
@@ -80,7 +72,7 @@ export function messageLinks({ links, nodes, told, asked, history }: Parts): Lin
         await tellSenders(wanted.links);
         throw error;
       }
-      recordEvent(`links.${wanted.rule.kind}`, wanted);
+      recordRule(history, `links.${wanted.rule.kind}`, wanted, { what: { ...wanted.rule } });
     },
 
     async remove(id) {
@@ -96,7 +88,7 @@ export function messageLinks({ links, nodes, told, asked, history }: Parts): Lin
         held.set(id, taken);
         throw error;
       }
-      recordEvent('links.remove', taken);
+      recordRule(history, 'links.remove', taken);
     },
 
     rules: async () => [...(await links.rules()), ...held.values()],

@@ -1,13 +1,12 @@
 import {
   type AppliedRule,
-  type DirectedLink,
   type HistoryRecorder,
   type LinkControl,
-  linkRuleSchema,
   type ProcessIdentity,
   RuleRefused,
 } from '@qflow/core';
 import type { Channel } from '@qflow/host';
+import { recordRule, ruleIds, validRule } from '../link-rules.ts';
 import type { NetworkMethods } from './network/main.ts';
 import type { Places } from './network/places.ts';
 import { enforcerOf } from './network/ruleset.ts';
@@ -20,14 +19,10 @@ export function linkControl(
   history: Pick<HistoryRecorder, 'faultEvent'>,
 ): LinkControl {
   const applied = new Map<string, AppliedRule>();
-  let ids = 0;
 
   return {
     holder: () => holder,
-    newRuleId() {
-      ids += 1;
-      return `rule-${ids}`;
-    },
+    newRuleId: ruleIds(),
 
     async apply(wanted) {
       const rule = checked(wanted, places);
@@ -39,18 +34,14 @@ export function linkControl(
         before === undefined ? applied.delete(rule.id) : applied.set(rule.id, before);
         throw error;
       }
-      history.faultEvent({
-        f: `links.${rule.rule.kind}`,
-        value: { rule: rule.id, links: plain(rule.links), what: { ...rule.rule } as never },
-        phase: 'invoked',
-      });
+      recordRule(history, `links.${rule.rule.kind}`, rule, { what: { ...rule.rule } });
     },
 
     async remove(id) {
       const taken = applied.get(id);
       if (taken !== undefined) {
         // Before it is done: what was held goes on within the same millisecond, and is not to seem to come from before.
-        history.faultEvent({ f: 'links.remove', value: { rule: id, links: plain(taken.links) }, phase: 'invoked' });
+        recordRule(history, 'links.remove', taken);
       }
       await call('remove', id);
       applied.delete(id);
@@ -72,28 +63,20 @@ export function linkControl(
   };
 }
 
-const plain = (links: readonly DirectedLink[]) => links.map(({ from, to }) => ({ from, to }));
-
 /** @throws RuleRefused */
 function checked(wanted: AppliedRule, places: Places): AppliedRule {
-  const rule = linkRuleSchema.safeParse(wanted.rule);
-  if (!rule.success) {
-    const [issue] = rule.error.issues;
-    throw new RuleRefused(`This is no rule of links: ${issue?.path.join('.')} ${issue?.message}.`);
-  }
-  const enforcer = enforcerOf({ ...wanted, rule: rule.data });
+  const rule = validRule(wanted.rule);
+  const enforcer = enforcerOf({ ...wanted, rule });
   if (enforcer === null) {
-    throw new RuleRefused(`${rule.data.kind} acts on connections, and what goes over these links is packets.`);
+    throw new RuleRefused(`${rule.kind} acts on connections, and what goes over these links is packets.`);
   }
   if ((wanted.connectionShare ?? 1) < 1 && enforcer !== 'switch') {
-    throw new RuleRefused(
-      `${rule.data.kind} hits every connection of these links: a share of them cannot be had here.`,
-    );
+    throw new RuleRefused(`${rule.kind} hits every connection of these links: a share of them cannot be had here.`);
   }
   const names = places.all.map(({ name }) => name);
   const missing = wanted.links.find(({ from, to }) => from === to || !names.includes(from) || !names.includes(to));
   if (missing !== undefined) {
     throw new RuleRefused(`There is no link from ${missing.from} to ${missing.to} in this cluster.`);
   }
-  return { ...wanted, rule: rule.data };
+  return { ...wanted, rule };
 }

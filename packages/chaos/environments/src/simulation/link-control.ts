@@ -15,6 +15,7 @@ import {
 } from '@qflow/core';
 import { callRuleKinds, drawsOf } from '@qflow/links';
 import type { ImposedRule, ImposeOptions, World } from '@qflow/simulation';
+import { recordRule, ruleIds } from '../link-rules.ts';
 import type { ClientLinks } from './client-links.ts';
 
 interface Parts {
@@ -37,22 +38,11 @@ const world: ProcessIdentity = { pid: 2 ** 30, startTime: '0', bootId: 'simulati
 /** Rules on simulated links. */
 export function linkControl(parts: Parts): LinkControl {
   const held = new Map<string, Held>();
-  let rules = 0;
-
-  const recordEvent = (f: string, id: string, links: readonly DirectedLink[]): void =>
-    parts.history.faultEvent({
-      f,
-      value: { rule: id, links: links.map(({ from, to }) => ({ from, to })) },
-      phase: 'invoked',
-    });
 
   return {
     holder: () => world,
 
-    newRuleId() {
-      rules += 1;
-      return `rule-${rules}`;
-    },
+    newRuleId: ruleIds(),
 
     async apply(applied) {
       const { rule } = applied;
@@ -78,7 +68,7 @@ export function linkControl(parts: Parts): LinkControl {
       held.set(applied.id, { applied, imposed });
       // Only now, so that what the old rule held is held by the new one if that holds too.
       liftAll(before?.imposed ?? []);
-      recordEvent(`links.${applied.rule.kind}`, applied.id, applied.links);
+      recordRule(parts.history, `links.${applied.rule.kind}`, applied);
     },
 
     async remove(id) {
@@ -86,7 +76,7 @@ export function linkControl(parts: Parts): LinkControl {
       if (found !== undefined) {
         held.delete(id);
         liftAll(found.imposed);
-        recordEvent('links.remove', id, found.applied.links);
+        recordRule(parts.history, 'links.remove', found.applied);
       }
     },
 

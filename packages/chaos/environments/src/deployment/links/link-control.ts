@@ -1,12 +1,5 @@
-import {
-  type AppliedRule,
-  type DirectedLink,
-  type HistoryRecorder,
-  isOfPackets,
-  type LinkControl,
-  linkRuleSchema,
-  RuleRefused,
-} from '@qflow/core';
+import { type AppliedRule, type HistoryRecorder, isOfPackets, type LinkControl, RuleRefused } from '@qflow/core';
+import { recordRule, ruleIds, validRule } from '../../link-rules.ts';
 import type { Links } from './links.ts';
 import { linkProber } from './probe.ts';
 import type { ProxyRule } from './rule.ts';
@@ -20,16 +13,12 @@ export interface ProxiedLinks extends LinkControl {
 export function linkControl(links: Links, history: Pick<HistoryRecorder, 'faultEvent'>): ProxiedLinks {
   const prober = linkProber(links);
   const applied = new Map<string, AppliedRule>();
-  let ids = 0;
 
   return {
     holder: () => links.process,
     calls: links.calls,
     tap: links.tap,
-    newRuleId() {
-      ids += 1;
-      return `rule-${ids}`;
-    },
+    newRuleId: ruleIds(),
 
     async apply(wanted) {
       const { id, links: on, seed, connectionShare = 1 } = wanted;
@@ -40,18 +29,14 @@ export function linkControl(links: Links, history: Pick<HistoryRecorder, 'faultE
       }
       applied.set(id, wanted);
       await links.apply({ id, rule, seed, connectionShare }, on);
-      history.faultEvent({
-        f: `links.${rule.kind}`,
-        value: { rule: id, links: plain(on), what: { ...rule } as never },
-        phase: 'invoked',
-      });
+      recordRule(history, `links.${rule.kind}`, wanted, { what: { ...rule } });
     },
 
     async remove(id) {
       const taken = applied.get(id);
       if (taken !== undefined) {
         // Before it is done: what was held goes on within the same millisecond, and is not to seem to come from before.
-        history.faultEvent({ f: 'links.remove', value: { rule: id, links: plain(taken.links) }, phase: 'invoked' });
+        recordRule(history, 'links.remove', taken);
       }
       await links.remove(id);
       applied.delete(id);
@@ -74,24 +59,16 @@ export function linkControl(links: Links, history: Pick<HistoryRecorder, 'faultE
   };
 }
 
-const plain = (links: readonly DirectedLink[]) => links.map(({ from, to }) => ({ from, to }));
-
 /** @throws RuleRefused */
 function ruleOf({ rule }: AppliedRule): ProxyRule {
-  const checked = linkRuleSchema.safeParse(rule);
-  if (!checked.success) {
-    const [issue] = checked.error.issues;
-    throw new RuleRefused(`This is no rule of links: ${issue?.path.join('.')} ${issue?.message}.`);
+  const checked = validRule(rule);
+  if (isOfMessages(checked)) {
+    throw new RuleRefused(`${checked.kind} acts on messages, and what goes over these links is a stream of bytes.`);
   }
-  if (isOfMessages(checked.data)) {
-    throw new RuleRefused(
-      `${checked.data.kind} acts on messages, and what goes over these links is a stream of bytes.`,
-    );
+  if (isOfPackets(checked)) {
+    throw new RuleRefused(`${checked.kind} acts on packets, and what goes over these links is a stream of bytes.`);
   }
-  if (isOfPackets(checked.data)) {
-    throw new RuleRefused(`${checked.data.kind} acts on packets, and what goes over these links is a stream of bytes.`);
-  }
-  return checked.data as ProxyRule;
+  return checked as ProxyRule;
 }
 
 const isOfMessages = ({ kind }: AppliedRule['rule']): boolean => kind.startsWith('message-');

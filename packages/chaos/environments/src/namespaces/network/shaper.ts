@@ -1,4 +1,4 @@
-import type { AppliedRule } from '@qflow/core';
+import type { AppliedRule, LinkCounter } from '@qflow/core';
 import type { Place, Places } from './places.ts';
 import { onLinks } from './ruleset.ts';
 
@@ -37,11 +37,7 @@ export function shapeOf(rules: readonly AppliedRule[], to: Place, places: Places
 }
 
 /** What a bucket has let through, and held. */
-export interface Shaped {
-  readonly bytes: number;
-  readonly heldBytes: number;
-  readonly effects: number;
-}
+export type Shaped = Pick<LinkCounter, 'bytes' | 'heldBytes' | 'effects'>;
 
 /** From `tc -s class show`, whose classes of HTB know no JSON: by the number of the place that it comes from. */
 export function shapedIn(listing: string): ReadonlyMap<number, Shaped> {

@@ -1,5 +1,4 @@
 import {
-  type Client,
   type Cluster,
   type ClusterNode,
   clusterNodesOf,
@@ -26,6 +25,7 @@ import {
   untilReady,
 } from '@qflow/host';
 import { createRandom } from '@qflow/simulation';
+import { clientsOf } from '../../deployment/clients.ts';
 import { type Closing, createClosing } from '../../deployment/close-in-reverse.ts';
 import { processControl } from '../../deployment/process-control.ts';
 import { type DeploymentOptions, spreadSafetyNet } from '../../deployment/safety-net.ts';
@@ -96,12 +96,7 @@ async function attached(request: DeployRequest, options: DeploymentOptions, clos
   });
   const processes = undoable(control, nodeOf, undoJournal);
   const byName = (name: string): AttachedNode => nodeNamed(nodes, name);
-  const clients: Client[] = [];
-  closing.add('the clients', async () => {
-    for (const client of clients) {
-      client.close();
-    }
-  });
+  const client = clientsOf(target, prepared, closing, () => nodes.map(({ endpoint }) => endpoint()));
   let isStopped = false;
 
   return {
@@ -112,19 +107,7 @@ async function attached(request: DeployRequest, options: DeploymentOptions, clos
     random: createRandom(seed).stream('cluster'),
     processes,
     harms: harmed,
-
-    client(node) {
-      if (prepared.client === undefined) {
-        throw new Error(`The target "${target.name}" has no client`);
-      }
-      const client = prepared.client({
-        name: `client-${clients.length + 1}`,
-        first: node.index,
-        endpoints: () => nodes.map(({ endpoint }) => endpoint()),
-      });
-      clients.push(client);
-      return client;
-    },
+    client,
 
     observe: (withinMs) => Promise.all(nodes.map((node) => observe(node, prepared, withinMs))),
     locate: (node) => ({ url: nodeOf(node).address }),

@@ -4,11 +4,9 @@ import { identityOf, isAnyStopped, markVariable, processTable, stateOf, variable
 /** A process that is not taken for a node, and why. */
 export class AttachRefused extends Error {
   override readonly name = 'AttachRefused';
-  readonly pid: number;
 
   constructor({ name }: Pick<ClusterNode, 'name'>, pid: number, why: string) {
     super(`Process ${pid} is not taken for ${name}: ${why}`);
-    this.pid = pid;
   }
 }
 
