@@ -1,6 +1,6 @@
-export { type CommandAlertOptions, commandAlert } from './alerts/command.ts';
+export { commandAlert } from './alerts/command.ts';
 export { commandProbe, webProbe } from './alerts/probes.ts';
-export { type WebhookOptions, webhook } from './alerts/webhook.ts';
+export { webhook } from './alerts/webhook.ts';
 export { type Polling, until } from './child/until.ts';
 export { fromMachineNs, hostClock } from './machine/clock.ts';
 export { compileSparingly, sparingOptions } from './machine/compile-sparingly.ts';
@@ -44,14 +44,13 @@ export { processesMarked, variableOf } from './processes/marked-processes.ts';
 export { markOf, markVariable } from './processes/marks.ts';
 export { mayUseNetwork } from './processes/network-users.ts';
 export { processTable } from './processes/process-tables/of-this-machine.ts';
-export { ClusterNotReady, startsWithinHint, untilReady } from './processes/ready.ts';
+export { startsWithinHint, untilReady } from './processes/ready.ts';
 export { DiskUntouched, NodeDidNotStart, NodeIsDown, NodeIsUp } from './processes/refusals.ts';
 export { contextOf, type ProcessContext, variablesIn } from './processes/restart/process-context.ts';
 export { type Recipe, wrappedCommand } from './processes/restart/recipe.ts';
 export { openOutput } from './processes/restart/service-files.ts';
 export {
   type ProcessSignal,
-  ProcessStuck,
   resume,
   type StopSignal,
   signal,
@@ -85,26 +84,21 @@ export { fileLever, machineHalt } from './undo/kill-switch.ts';
 export { nodeFoldersIn } from './undo/node-data.ts';
 export { announce, killSwitchOfRun } from './undo/presence.ts';
 export {
-  type Found,
   findLeftovers,
   hasEnded,
   isNothing,
   isOnEngine,
   type Leftover,
-  type Recovered,
   recover,
 } from './undo/recovery.ts';
 export { isIdentity, privateDirectoryOf, readRunRecords, removeRunRecord, writeRunRecord } from './undo/run-records.ts';
 export { removeSharedMemory } from './undo/shared-memory.ts';
 export { stateDirectory, whyStateIsUnwritable } from './undo/state-directory.ts';
 export { openSyncedLines, readLines } from './undo/synced-lines.ts';
-export { type ProcessUndo, undoProcess } from './undo/undo-executors.ts';
+export { undoProcess } from './undo/undo-executors.ts';
 export {
   openUndoJournal,
-  type ReadUndoJournal,
-  type Registered,
   readUndoJournal,
-  type UndoJournal,
   unfinished,
 } from './undo/undo-journal.ts';
 export { endsWithCluster } from './undo/undo-lifetime.ts';

@@ -73,17 +73,6 @@ export class Disk {
     this.#usedBytes = 0;
   }
 
-  /** Cuts the last `count` records off a log, as a torn tail of that length would be. */
-  tear(name: string, count: number): void {
-    const log = this.#logs.get(name);
-    if (log !== undefined && count > 0) {
-      const left = Math.max(0, log.synced - count);
-      log.records.remove(left, log.synced);
-      log.synced = left;
-      this.#measure();
-    }
-  }
-
   /** Leaves half of one more record at the end of a log, as a crash in the middle of a write does. */
   leaveTornRecord(name: string): void {
     const log = this.#logs.get(name);

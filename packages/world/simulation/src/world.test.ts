@@ -276,13 +276,6 @@ describe('a disk', () => {
     expect(() => world.restart(0).storage.openLog('chain')).toThrow('Log "chain" is damaged at byte 0');
   });
 
-  test('can lose the end of a log, as a torn write does', () => {
-    const { world } = synced();
-    world.disk(0).tear('chain', 2);
-    expect(textsIn(world.restart(0).storage.openLog('chain'))).toEqual(['a']);
-    expect(world.disk(0).contents()).toEqual(new Map([['chain', 1]]));
-  });
-
   test('can hold half a record more, which is cut, and nothing that was synced with it', () => {
     const { world } = synced();
     const before = world.disk(0).usedBytes();

@@ -4,12 +4,10 @@ import { until } from '../child/until.ts';
 /** A cluster that did not become whole. */
 export class ClusterNotReady extends Error {
   override readonly name = 'ClusterNotReady';
-  readonly observations: readonly Observation[];
 
   constructor(why: string, observations: readonly Observation[]) {
     const seen = observations.map((observation) => describe(observation, observations.length));
     super(`The cluster did not become ready: ${why}; ${seen.join('; ')}`);
-    this.observations = observations;
   }
 }
 

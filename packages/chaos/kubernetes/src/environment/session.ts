@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import type { ReservingRun } from '@qflow/core';
 import { type Closing, createClosing } from '@qflow/environments/containers';
 import { hostCommands } from '@qflow/host';
 import type { Discovery } from './discover.ts';
@@ -14,13 +15,6 @@ import { Watch } from './watch.ts';
 
 /** The watchdog deletes a run's namespace after this time, even while the run lives. */
 const LONGEST_RUN_MS = 21 * 24 * 3_600_000;
-
-export interface SessionRequest {
-  readonly runId: string;
-  /** The results of the run. */
-  readonly directory: string;
-  readonly signal: AbortSignal;
-}
 
 /** A run's hold on its namespace, which all its experiments share. */
 export interface Session extends Discovery {
@@ -38,7 +32,7 @@ export interface Session extends Discovery {
 }
 
 /** Takes the Lease, and deploys the manifests. Leaves nothing behind when it throws. */
-export async function openSession(discovery: Discovery, request: SessionRequest): Promise<Session> {
+export async function openSession(discovery: Discovery, request: ReservingRun): Promise<Session> {
   const { options, manifests, admission, workloads } = discovery;
   const { context, namespace, selector = '', sidecarImage: image } = options;
   const kubectl = new Kubectl(context, namespace ?? `qflow-chaos-${randomUUID().slice(-12)}`);
@@ -81,7 +75,7 @@ export async function openSession(discovery: Discovery, request: SessionRequest)
   }
 }
 
-async function createNamespace(kubectl: Kubectl, { runId, directory }: SessionRequest, closing: Closing) {
+async function createNamespace(kubectl: Kubectl, { runId, directory }: ReservingRun, closing: Closing) {
   const name = kubectl.namespace!;
   const cluster = kubectl.in(undefined);
   const commands = hostCommands({ runId, directory });

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
-import type { Target } from '@qflow/core';
+import type { ReservingRun, Target } from '@qflow/core';
 import type { Discovery } from './discover.ts';
 import { LONGEST_BACK_OFF_MS } from './pod-control.ts';
 import { refusalOf } from './refusals.ts';
 import { type Replica, replicasOf } from './replicas.ts';
-import { openSession, type Session, type SessionRequest } from './session.ts';
+import { openSession, type Session } from './session.ts';
 
 /** A symbol survives `{ ...target }`, and is never serialised. */
 const SITE = Symbol('kubernetes');
@@ -21,7 +21,7 @@ export class Site {
     this.discovery = discovery;
   }
 
-  async open(request: SessionRequest): Promise<Session> {
+  async open(request: ReservingRun): Promise<Session> {
     this.session = await openSession(this.discovery, request);
     return this.session;
   }

@@ -6,11 +6,9 @@ import { type NodeConfiguration, nodeConfiguration } from './configuration.ts';
 /** A configuration that cannot be used. The message has one line for each problem, naming the file and the field. */
 export class ConfigurationInvalid extends Error {
   override readonly name = 'ConfigurationInvalid';
-  readonly problems: readonly Problem[];
 
   constructor(source: string, problems: readonly Problem[]) {
     super(problems.map(({ path, message }) => `${source}: ${path === '' ? '' : `${path} `}${message}`).join('\n'));
-    this.problems = problems;
   }
 }
 

@@ -23,7 +23,7 @@ import {
   verifyAnswer,
 } from '@qflow/engine';
 import type { Crypto, Ports } from '@qflow/ports';
-import { createWorld, idealVoters, type Traced, type World } from '@qflow/simulation';
+import { createWorld, idealVoters, type World } from '@qflow/simulation';
 import { Harm } from './harm.ts';
 import { drawMalice, type Malice, startMalicious } from './malicious-node.ts';
 import { closedHistory, drawOperation, valueIn } from './register-operations.ts';
@@ -61,12 +61,8 @@ export interface RunSettings {
   readonly rules?: Rules;
   /** Replaces the cryptography of every honest node, for keys that were dealt otherwise. */
   readonly crypto?: (ports: Ports) => Crypto;
-  /** Drawn from the seed unless given: 4 or 7. */
-  readonly nodes?: number;
   /** Whether one may be; default: in some seeds. One that tells at least these lies is there in every seed. */
   readonly malicious?: boolean | Partial<Malice>;
-  /** Hears everything that the nodes say: to look into one seed. */
-  readonly watch?: (traced: Traced) => void;
 }
 
 const timing = { viewTimeoutMs: 120, greatestViewTimeoutMs: 960, blockIntervalMs: 10, resendMs: 60 };
@@ -124,11 +120,11 @@ class Run {
   #caught = false;
   #wiped = false;
 
-  constructor({ seed, rules = soundRules, crypto, nodes, malicious, watch }: RunSettings) {
+  constructor({ seed, rules = soundRules, crypto, malicious }: RunSettings) {
     this.#seed = seed;
     this.#rules = rules;
     this.#crypto = crypto;
-    this.#size = nodes ?? (seed % 3 === 0 ? 7 : 4);
+    this.#size = seed % 3 === 0 ? 7 : 4;
     const hasVoters = seed % 2 === 0;
     this.#world = createWorld({
       seed,
@@ -154,9 +150,6 @@ class Run {
       recorded: this.#events,
     });
     this.#harm.setLinks(draw.unit() < 0.5 ? draw.unit() * 0.2 : 0);
-    if (watch !== undefined) {
-      this.#world.onTrace(watch);
-    }
     this.#listen();
     for (let index = 0; index < this.#size; index += 1) {
       this.#begin(index);

@@ -12,7 +12,7 @@ import {
   soundRules,
 } from '@qflow/engine';
 import type { Ports, Random } from '@qflow/ports';
-import { createWorld, idealVoters, type Traced, type World } from '@qflow/simulation';
+import { createWorld, idealVoters, type World } from '@qflow/simulation';
 import { Harm } from './harm.ts';
 import { lyingSteps, unsteadySteps } from './lying-steps.ts';
 import { scriptedSandbox } from './scripted-sandbox.ts';
@@ -39,10 +39,6 @@ export interface FlowRun {
 export interface FlowRunSettings {
   readonly seed: number;
   readonly rules?: Rules;
-  /** Drawn from the seed unless given. */
-  readonly lying?: boolean;
-  /** Hears everything that the nodes say: to look into one seed. */
-  readonly watch?: (traced: Traced) => void;
 }
 
 const timing = { viewTimeoutMs: 120, greatestViewTimeoutMs: 960, blockIntervalMs: 10, resendMs: 60 };
@@ -102,7 +98,7 @@ class Run {
   #sequence = 0;
   #started = 0;
 
-  constructor({ seed, rules = soundRules, lying, watch }: FlowRunSettings) {
+  constructor({ seed, rules = soundRules }: FlowRunSettings) {
     this.#seed = seed;
     this.#rules = rules;
     this.#size = seed % 3 === 0 ? 7 : 4;
@@ -114,7 +110,7 @@ class Run {
       sandbox: scriptedSandbox,
     });
     const draw = this.#world.random.stream('shape');
-    this.#lying = draw.unit() < 0.4 && lying !== false;
+    this.#lying = draw.unit() < 0.4;
     this.#harmMs = draw.between(800, 2_000);
     this.#harm = new Harm(this.#world, {
       start: (node, ports) => this.#start(node, ports),
@@ -122,9 +118,6 @@ class Run {
       recorded: this.#events,
     });
     this.#harm.setLinks(draw.unit() < 0.5 ? draw.unit() * 0.15 : 0);
-    if (watch !== undefined) {
-      this.#world.onTrace(watch);
-    }
     this.#listen();
     for (let index = 0; index < this.#size; index += 1) {
       const ports = this.#world.node(index);

@@ -3,7 +3,7 @@ import type { Operation } from '../../history/operations.ts';
 import type { Call, Decision } from '../models/model.ts';
 import { violation } from './chain.ts';
 import { chainOver, Gaps, type Stay, stayOf } from './gaps.ts';
-import { itemsOf, NEVER, operationsOf, show } from './items.ts';
+import { despitePending, itemsOf, NEVER, operationsOf, show } from './items.ts';
 
 const WORDS = { put: 'insert', wasPut: 'inserted', wasTaken: 'polled' };
 
@@ -19,20 +19,8 @@ export function distinctPriority(operations: readonly Operation[], calls: readon
   const { items, empties, pending } = told;
   if (items.some(({ value }) => amountOf(value) === undefined)) return undefined;
   const sorted = [...items].sort((one, other) => compareAmounts(one.value, other.value));
-  const wrong = judge(
-    sorted.map((item) => stayOf(item, NEVER)),
-    empties,
-  );
-  if (wrong === undefined) return { linearizable: true };
-  if (pending.length === 0) return wrong;
-
-  // As if each poll of unknown answer could take any number of them: what is bad even then is bad.
-  const soonest = pending.reduce((first, { invokedAt }) => Math.min(first, invokedAt), NEVER);
-  const certain = judge(
-    sorted.map((item) => stayOf(item, soonest)),
-    empties,
-  );
-  return certain?.linearizable === false ? { ...certain, operations: [...certain.operations, ...pending] } : undefined;
+  const staysOf = (mayGoFrom: number) => sorted.map((item) => stayOf(item, mayGoFrom));
+  return despitePending(pending, (mayGoFrom) => judge(staysOf(mayGoFrom), empties));
 }
 
 /** `stays` are in the order of priority. */

@@ -4,7 +4,7 @@ import type { Call, Decision } from '../models/model.ts';
 import { violation } from './chain.ts';
 import { Coverage } from './coverage.ts';
 import { chainOver, Gaps, type Stay, stayOf } from './gaps.ts';
-import { itemsOf, NEVER, operationsOf } from './items.ts';
+import { despitePending, itemsOf, NEVER, operationsOf } from './items.ts';
 import { Stabbing } from './stabbing.ts';
 
 const WORDS = { put: 'push', wasPut: 'pushed', wasTaken: 'popped' };
@@ -20,20 +20,8 @@ export function distinctStack(operations: readonly Operation[], calls: readonly 
   const told = itemsOf(operations, calls, WORDS);
   if (told === undefined || 'linearizable' in told) return told;
   const { items, empties, pending } = told;
-  const wrong = judge(
-    items.map((item) => stayOf(item, NEVER)),
-    empties,
-  );
-  if (wrong === undefined) return { linearizable: true };
-  if (pending.length === 0) return wrong;
-
-  // As if each pop of unknown answer could take any number of items: what is bad even then is bad.
-  const soonest = pending.reduce((first, { invokedAt }) => Math.min(first, invokedAt), NEVER);
-  const certain = judge(
-    items.map((item) => stayOf(item, soonest)),
-    empties,
-  );
-  return certain?.linearizable === false ? { ...certain, operations: [...certain.operations, ...pending] } : undefined;
+  const staysOf = (mayGoFrom: number) => items.map((item) => stayOf(item, mayGoFrom));
+  return despitePending(pending, (mayGoFrom) => judge(staysOf(mayGoFrom), empties));
 }
 
 function judge(stays: readonly Stay[], empties: readonly Operation[]): Decision | undefined {

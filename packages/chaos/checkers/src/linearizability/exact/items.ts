@@ -85,3 +85,20 @@ export const show = ({ value }: Item): string => JSON.stringify(value);
 
 /** The operations of an item. */
 export const operationsOf = ({ put, take }: Item): readonly Operation[] => (take === undefined ? [put] : [put, take]);
+
+/**
+ * Judges the items as if no take of unknown answer had happened. What is bad then is judged again, as if each such take could
+ * get any number of items: what is bad even then is bad. Undefined where those takes leave it open.
+ * @param judge finds a violation, given the first moment at which an item that nobody was seen to take may have gone
+ */
+export function despitePending(
+  pending: readonly Operation[],
+  judge: (mayGoFrom: number) => Decision | undefined,
+): Decision | undefined {
+  const wrong = judge(NEVER);
+  if (wrong === undefined) return { linearizable: true };
+  if (pending.length === 0) return wrong;
+
+  const certain = judge(pending.reduce((first, { invokedAt }) => Math.min(first, invokedAt), NEVER));
+  return certain?.linearizable === false ? { ...certain, operations: [...certain.operations, ...pending] } : undefined;
+}

@@ -12,7 +12,6 @@ export interface Transitions {
   /** Number of a state. */
   number(state: unknown): number;
   state(number: number): unknown;
-  count(): number;
   /** About how much memory the states take, which may be long lists and texts. */
   bytes(): number;
 }
@@ -82,7 +81,6 @@ export function transitionsOf(model: Model, classes: readonly Call[]): Transitio
     target: isSmall ? fromTable : fromMap,
     number,
     state: (wanted) => states[wanted],
-    count: () => states.length,
     bytes: () => held + table.byteLength + sparse.size * ENTRY_BYTES,
   };
 }

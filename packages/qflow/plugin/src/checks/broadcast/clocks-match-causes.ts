@@ -9,7 +9,8 @@ import {
   operations,
   pass,
 } from '@qflow/checkers';
-import { type Delivery, deliveryLogsOf, nodeOf, unreadNodes } from './deliveries.ts';
+import { nodeOf } from '../operation-lines.ts';
+import { type Delivery, deliveryLogsOf, unreadNodes } from './deliveries.ts';
 
 /**
  * A node's clock never goes back, also not over a restart. One whose disk was emptied begins anew. Reads operations

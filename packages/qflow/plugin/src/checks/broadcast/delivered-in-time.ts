@@ -10,7 +10,8 @@ import {
   operations,
   pass,
 } from '@qflow/checkers';
-import { type DeliveryLog, deliveryLogsOf, nodeOf } from './deliveries.ts';
+import { nodeOf } from '../operation-lines.ts';
+import { type DeliveryLog, deliveryLogsOf } from './deliveries.ts';
 
 export interface DeliveredInTimeOptions {
   readonly withinMs: number;

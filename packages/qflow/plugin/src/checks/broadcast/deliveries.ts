@@ -13,6 +13,7 @@ import {
 } from '@qflow/checkers';
 import { isEmptied, mayBeGone } from '../emptied-disks.ts';
 import { field } from '../field.ts';
+import { nodeOf } from '../operation-lines.ts';
 
 /** An event as a client read it, at its place among all that a node has delivered. */
 export interface Delivery {
@@ -24,9 +25,6 @@ export interface Delivery {
   readonly clock: Readonly<Record<string, number>>;
   readonly read: Operation;
 }
-
-export const nodeOf = ({ completion, invocation }: Operation): string =>
-  completion?.node ?? invocation.node ?? 'a node';
 
 const readsOf = (all: readonly Operation[]) => all.filter(({ f, outcome }) => f === 'deliveries' && outcome === 'ok');
 

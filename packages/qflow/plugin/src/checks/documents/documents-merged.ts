@@ -9,6 +9,7 @@ import {
   pass,
 } from '@qflow/checkers';
 import { isKilledSince, mayBeGone } from '../emptied-disks.ts';
+import { linesOf, nodeOf } from '../operation-lines.ts';
 
 /** Reads operations `add` with one new entry, `remove` with one that is there, and `entries`, answered by a list of them, in the last phase. */
 export function documentsMerged(): Checker {
@@ -83,10 +84,3 @@ export function documentsMerged(): Checker {
 
 const place = (key: string | undefined, entry: Json): string => JSON.stringify([key ?? null, entry]);
 const entriesOf = ({ result }: Operation): readonly Json[] => (Array.isArray(result) ? result : []);
-const nodeOf = ({ completion, invocation }: Operation): string => completion?.node ?? invocation.node ?? 'a node';
-const linesOf = (...of: readonly (Operation | undefined)[]) =>
-  of.flatMap((operation) =>
-    operation === undefined
-      ? []
-      : [{ ...operation.invocation }, ...(operation.completion === undefined ? [] : [{ ...operation.completion }])],
-  );

@@ -1,5 +1,6 @@
 import { type Checker, fail, inconclusive, isNodeEvent, isPhase, type NodeEvent, pass } from '@qflow/checkers';
 import { contractPrefix } from '../../workloads/contracts/contract.ts';
+import { field } from '../field.ts';
 import { runawaysIn } from './runaways.ts';
 
 export interface FlowsCompleteOptions {
@@ -67,7 +68,4 @@ function firstOf(said: readonly NodeEvent[], name: string): ReadonlyMap<unknown,
   }
   return first;
 }
-
-const field = ({ value }: NodeEvent, name: string): unknown =>
-  typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>)[name] : undefined;
 const executionOf = (event: NodeEvent): unknown => field(event, 'execution');

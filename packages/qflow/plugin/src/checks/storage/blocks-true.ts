@@ -1,4 +1,5 @@
 import { type Checker, FINAL_READS, fail, inconclusive, type Operation, operations, pass } from '@qflow/checkers';
+import { linesOf, nodeOf } from '../operation-lines.ts';
 
 /**
  * Reads operations `keep`, and `fetch`, answered by `right`, `wrong`, or null where there is no such block. Meanwhile a
@@ -48,10 +49,3 @@ export function blocksTrue(): Checker {
 
 const isAfter = ({ invocation }: Operation, keep: Operation | undefined): boolean =>
   keep?.completion !== undefined && keep.completion.index < invocation.index;
-const nodeOf = ({ completion, invocation }: Operation): string => completion?.node ?? invocation.node ?? 'a node';
-const linesOf = (...of: readonly (Operation | undefined)[]) =>
-  of.flatMap((operation) =>
-    operation === undefined
-      ? []
-      : [{ ...operation.invocation }, ...(operation.completion === undefined ? [] : [{ ...operation.completion }])],
-  );

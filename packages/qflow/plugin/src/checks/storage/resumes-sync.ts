@@ -8,6 +8,7 @@ import {
   type NodeEvent,
   pass,
 } from '@qflow/checkers';
+import { field } from '../field.ts';
 
 /**
  * To give a sync up and to say so is no fault: its peers may have dropped that snapshot. Reads the fault event `disks.wipe`
@@ -78,12 +79,6 @@ interface Open {
 
 const evidence = ({ last }: Open, event: NodeEvent) => [{ ...last }, { ...event }];
 
-function fieldOf({ value }: FaultEvent | NodeEvent, name: string): unknown {
-  return typeof value === 'object' && value !== null && name in value
-    ? (value as Readonly<Record<string, unknown>>)[name]
-    : undefined;
-}
-
-const numberOf = (event: NodeEvent, name: string): number => Number(fieldOf(event, name) ?? 0);
-const heightOf = (event: NodeEvent): number | undefined => fieldOf(event, 'height') as number | undefined;
-const nodeOf = (event: FaultEvent): string => String(fieldOf(event, 'node'));
+const numberOf = (event: NodeEvent, name: string): number => Number(field(event, name) ?? 0);
+const heightOf = (event: NodeEvent): number | undefined => field(event, 'height') as number | undefined;
+const nodeOf = (event: FaultEvent): string => String(field(event, 'node'));
