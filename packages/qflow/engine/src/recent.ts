@@ -1,3 +1,4 @@
+import { sameBytes } from './codec/bytes.ts';
 import type { Hash } from './merkle/domain.ts';
 
 /**
@@ -6,14 +7,21 @@ import type { Hash } from './merkle/domain.ts';
  */
 export function perHash<Value>(make: (hash: Hash) => Value): (hash: Hash) => Value {
   const made = new WeakMap<Hash, Value>();
-  return (hash) => {
-    let value = made.get(hash);
-    if (value === undefined) {
-      value = make(hash);
-      made.set(hash, value);
-    }
-    return value;
-  };
+  return (hash) => getOrMake(made, hash, make);
+}
+
+/** The value under this key, which is made and kept if there is none yet. */
+export function getOrMake<Key, Value>(
+  kept: { get(key: Key): Value | undefined; set(key: Key, value: Value): unknown },
+  key: Key,
+  make: (key: Key) => Value,
+): Value {
+  let value = kept.get(key);
+  if (value === undefined) {
+    value = make(key);
+    kept.set(key, value);
+  }
+  return value;
 }
 
 const longBytes = 1_024;
@@ -85,15 +93,4 @@ function mix(before: number, byte: number): number {
   return mixed ^ (mixed >>> 15);
 }
 
-function isShortCopy(one: Uint8Array, other: Uint8Array): boolean {
-  const { length } = one;
-  if (length !== other.length || length > longBytes) {
-    return false;
-  }
-  for (let index = 0; index < length; index += 1) {
-    if (one[index] !== other[index]) {
-      return false;
-    }
-  }
-  return true;
-}
+const isShortCopy = (one: Uint8Array, other: Uint8Array): boolean => one.length <= longBytes && sameBytes(one, other);

@@ -1,9 +1,10 @@
+import { countWhile } from '../../history/count-while.ts';
 import type { Operation } from '../../history/operations.ts';
 import type { Call, Decision } from '../models/model.ts';
 import { violation } from './chain.ts';
 import { Coverage } from './coverage.ts';
 import { chainOver, Gaps, type Stay, stayOf } from './gaps.ts';
-import { itemsOf, NEVER, operationsOf } from './items.ts';
+import { despitePending, itemsOf, NEVER, operationsOf } from './items.ts';
 import { Stabbing } from './stabbing.ts';
 
 const WORDS = { put: 'push', wasPut: 'pushed', wasTaken: 'popped' };
@@ -19,20 +20,8 @@ export function distinctStack(operations: readonly Operation[], calls: readonly 
   const told = itemsOf(operations, calls, WORDS);
   if (told === undefined || 'linearizable' in told) return told;
   const { items, empties, pending } = told;
-  const wrong = judge(
-    items.map((item) => stayOf(item, NEVER)),
-    empties,
-  );
-  if (wrong === undefined) return { linearizable: true };
-  if (pending.length === 0) return wrong;
-
-  // As if each pop of unknown answer could take any number of items: what is bad even then is bad.
-  const soonest = pending.reduce((first, { invokedAt }) => Math.min(first, invokedAt), NEVER);
-  const certain = judge(
-    items.map((item) => stayOf(item, soonest)),
-    empties,
-  );
-  return certain?.linearizable === false ? { ...certain, operations: [...certain.operations, ...pending] } : undefined;
+  const staysOf = (mayGoFrom: number) => items.map((item) => stayOf(item, mayGoFrom));
+  return despitePending(pending, (mayGoFrom) => judge(staysOf(mayGoFrom), empties));
 }
 
 function judge(stays: readonly Stay[], empties: readonly Operation[]): Decision | undefined {
@@ -88,14 +77,7 @@ function foundEmpty(held: readonly Stay[], empties: readonly Operation[]): Decis
   if (empties.length === 0) return undefined;
   const runs = runsOf(held);
   for (const empty of empties) {
-    let low = 0;
-    let high = runs.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (runs[middle]!.from < empty.invokedAt) low = middle + 1;
-      else high = middle;
-    }
-    const run = runs[low - 1];
+    const run = runs[countWhile(runs, ({ from }) => from < empty.invokedAt) - 1];
     if (run === undefined || run.to < empty.completedAt) continue;
     return violation('the stack was found empty while items were surely in it', [
       ...chainOver(run.stays, empty.invokedAt, empty.completedAt).flatMap(operationsOf),
