@@ -1,10 +1,7 @@
+import type { PlatformFlags } from '@qflow/core';
 import type { Command } from 'commander';
 
-export interface PlaceFlags {
-  readonly config?: string;
-  readonly context?: string;
-  readonly namespace?: string;
-}
+export type PlaceFlags = Pick<PlatformFlags, 'config' | 'context' | 'namespace'>;
 
 export const namesCluster = ({ config, context, namespace }: PlaceFlags): boolean =>
   (config ?? context ?? namespace) !== undefined;

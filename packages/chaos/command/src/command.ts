@@ -43,77 +43,15 @@ export async function main(
   given?: () => Promise<Catalogues>,
 ): Promise<number> {
   const io = maskedIo(streams, maskOf(credentialsOfVariables(streams.environment)));
-  const load = given ?? (async () => (await import('./commands/run.ts')).catalogues());
   let exitCode: number = exitCodes.done;
   // Commander would mix the command of the tests with the names before it.
   const end = argumentsGiven[0] === 'test' && argumentsGiven.includes('--') ? argumentsGiven.indexOf('--') : Infinity;
   const program = programOf(io, {
-    test: async (names, flags) => {
-      const { test } = await import('./commands/test.ts');
-      exitCode = await test(names, argumentsGiven.slice(end + 1), flags, io, await load());
-    },
-    run: async (names, flags) => {
-      const { run } = await import('./commands/run.ts');
-      exitCode = await run(names, flags, io, await load());
-    },
-    again: async (id, flags) => {
-      const { again } = await import('./commands/again.ts');
-      exitCode = await again(id, flags, io, (words) => main(words, streams, given));
-    },
-    coverage: async (words) => {
-      const { coverage } = await import('./commands/coverage.ts');
-      exitCode = await coverage(words, io);
-    },
-    recover: async (directories, flags) => {
-      const { recover } = await import('./commands/recover.ts');
-      exitCode = await recover(directories, flags, io);
-    },
-    halt: async (reason, flags) => {
-      const { halt } = await import('./commands/halt.ts');
-      exitCode = await halt(reason, flags, io);
-    },
-    resume: async (flags) => {
-      exitCode = await (await import('./commands/halt.ts')).resume(io, flags);
-    },
-    replay: async (file, flags) => {
-      const { replay } = await import('./commands/replay.ts');
-      exitCode = await replay(file, flags, io, await load());
-    },
-    shrink: async (file, flags) => {
-      const { shrink } = await import('./commands/shrink.ts');
-      exitCode = await shrink(file, flags, io, await load());
-    },
-    merge: async (sources, flags) => {
-      const { merge } = await import('./commands/merge.ts');
-      exitCode = await merge(sources, flags, io);
-    },
-    proxy: async (flags) => {
-      const { proxy } = await import('./commands/proxy.ts');
-      exitCode = await proxy(flags, io);
-    },
-    serve: async (flags) => {
-      const { serve } = await import('./commands/serve.ts');
-      exitCode = await serve(flags, io);
-    },
-    doctor: async (flags) => {
-      const { doctor } = await import('./commands/doctor.ts');
-      exitCode = await doctor(flags, io);
-    },
-    job: async (words, flags) => (await import('./commands/job.ts')).job(words, flags, io),
-    init: async (file, flags) => {
-      const { init } = await import('./commands/init.ts');
-      exitCode = await init(file, io, flags);
-    },
-    report: async (flags) => (await import('./commands/report.ts')).report(flags, io),
-    history: async (directory, flags) => (await import('./commands/history.ts')).history(directory, flags, io),
-    compare: async (names, flags) => (await import('./commands/compare.ts')).compare(names, flags, io),
-    trend: async (names, flags) => (await import('./commands/trend.ts')).trend(names, flags, io),
-    list: async (flags) => {
-      const { list } = await import('./commands/list.ts');
-      const isBuiltIn = given === undefined && flags.config === undefined && flags.target === undefined;
-      if (isBuiltIn) return list((await import('./listed.ts')).experiments, io, flags);
-      const { experimentsFor } = await import('./commands/list-target.ts');
-      list(await experimentsFor(flags, io, await load()), io, flags);
+    testCommand: argumentsGiven.slice(end + 1),
+    given,
+    again: (words) => main(words, streams, given),
+    exit: (code) => {
+      exitCode = code;
     },
   });
 
@@ -133,30 +71,21 @@ export async function main(
 /** Toxiproxy's flags have one dash: `-config FILE`. */
 const withTwoDashes = (argument: string): string => argument.replace(/^-(?=[a-z]{2})/, '--');
 
-interface Actions {
-  run(names: readonly string[], flags: RunFlags): Promise<void>;
-  test(names: readonly string[], flags: TestFlags): Promise<void>;
-  again(id: string, flags: AgainFlags): Promise<void>;
-  coverage(words: readonly string[]): Promise<void>;
-  recover(directories: readonly string[], flags: RecoverFlags): Promise<void>;
-  halt(reason: string | undefined, flags: HaltFlags): Promise<void>;
-  resume(flags: PlaceFlags): Promise<void>;
-  replay(file: string, flags: ReplayFlags): Promise<void>;
-  shrink(file: string, flags: ShrinkFlags): Promise<void>;
-  merge(sources: readonly string[], flags: MergeFlags): Promise<void>;
-  proxy(flags: ProxyFlags): Promise<void>;
-  serve(flags: ServeFlags): Promise<void>;
-  doctor(flags: DoctorFlags): Promise<void>;
-  job(words: readonly string[], flags: JobFlags): Promise<void>;
-  init(file: string, flags: InitFlags): Promise<void>;
-  report(flags: ReportFlags): Promise<void>;
-  history(directory: string, flags: HistoryFlags): Promise<void>;
-  compare(names: readonly [string, string], flags: CompareFlags): Promise<void>;
-  trend(names: readonly string[], flags: TrendFlags): Promise<void>;
-  list(flags: ListFlags): Promise<void>;
+interface Invocation {
+  /** The words after `--`. */
+  readonly testCommand: readonly string[];
+  /** Catalogues in place of the built-in ones. */
+  readonly given: (() => Promise<Catalogues>) | undefined;
+  /** Runs another command line, and returns its exit code. */
+  again(words: readonly string[]): Promise<number>;
+  exit(code: number): void;
 }
 
-function programOf(io: Io, actions: Actions): Command {
+function programOf(io: Io, { testCommand, given, again, exit }: Invocation): Command {
+  const load = given ?? (async () => (await import('./commands/run.ts')).catalogues());
+  const startRun = async (names: string[], flags: RunFlags) =>
+    exit(await (await import('./commands/run.ts')).run(names, flags, io, await load()));
+
   const program = new Command('qflow-chaos')
     .description(description)
     .helpOption('--help, -h', 'print this help')
@@ -178,7 +107,9 @@ function programOf(io: Io, actions: Actions): Command {
     .usage('[options] [names...] [-- <command of your tests>]')
     .argument('[names...]', 'races (concurrent requests) or calls (failed calls to a store); without names, both')
     .addHelpText('after', testHelp)
-    .action((names: string[], flags: TestFlags) => actions.test(names, flags));
+    .action(async (names: string[], flags: TestFlags) =>
+      exit(await (await import('./commands/test.ts')).test(names, testCommand, flags, io, await load())),
+    );
 
   const among = ['--in <directory>', 'the directory that holds the runs', 'results'] as const;
   program
@@ -186,7 +117,9 @@ function programOf(io: Io, actions: Actions): Command {
     .description('test the fix of one finding: its case, and then all cases of its paths')
     .argument('<finding>', 'its id, or the beginning of that')
     .option(...among)
-    .action((id: string, flags: AgainFlags) => actions.again(id, flags));
+    .action(async (id: string, flags: AgainFlags) =>
+      exit(await (await import('./commands/again.ts')).again(id, flags, io, again)),
+    );
 
   const run = program
     .command('run')
@@ -195,7 +128,7 @@ function programOf(io: Io, actions: Actions): Command {
       '[names...]',
       'your chaos.yaml, and suites (nodes), experiments (nodes/leader-failure) or their YAML files; without names, all',
     )
-    .action((names: string[], flags: RunFlags) => actions.run(names, flags));
+    .action(startRun);
   addRunFlags(run);
   addTestFlags(test, run);
 
@@ -206,7 +139,9 @@ function programOf(io: Io, actions: Actions): Command {
     .option('--openapi <file|url>', 'take the operations and the login from this OpenAPI document')
     .option('--resources <names>', 'with --openapi: the resources to test, by name or path, with commas between')
     .option('--no-compose', 'run the application as processes, although a Compose file has it')
-    .action((file: string, flags: InitFlags) => actions.init(file, flags));
+    .action(async (file: string, flags: InitFlags) =>
+      exit(await (await import('./commands/init.ts')).init(file, io, flags)),
+    );
 
   program
     .command('replay')
@@ -214,7 +149,9 @@ function programOf(io: Io, actions: Actions): Command {
     .argument('<file>', 'a failing run of a range (failures/*.json), or run.json of a single run')
     .option('--target <file>', 'the module of your own with which the run was made')
     .option('--config <file>', 'the file that names the plugins with which the run was made')
-    .action((file: string, flags: ReplayFlags) => actions.replay(file, flags));
+    .action(async (file: string, flags: ReplayFlags) =>
+      exit(await (await import('./commands/replay.ts')).replay(file, flags, io, await load())),
+    );
   program
     .command('shrink')
     .description('reduce a failing run to the smallest one that fails in the same way')
@@ -222,14 +159,16 @@ function programOf(io: Io, actions: Actions): Command {
     .option('--within <time>', 'how long to look for a smaller run: 60s, 5m; a bare number is seconds (60s)')
     .option('--target <file>', 'the module of your own with which the run was made')
     .option('--config <file>', 'the file that names the plugins with which the run was made')
-    .action((file: string, flags: ShrinkFlags) => actions.shrink(file, flags));
+    .action(async (file: string, flags: ShrinkFlags) =>
+      exit(await (await import('./commands/shrink.ts')).shrink(file, flags, io, await load())),
+    );
 
   const explore = program
     .command('explore')
     .description('search for failures with generated faults, on your system or in simulation')
     .argument('[names...]', 'suites or experiments; without names, all')
     .action((names: string[], { for: searchFor, ...flags }: RunFlags & { readonly for?: string }) =>
-      actions.run(names, { ...flags, searchFor: searchFor ?? (flags.runs === undefined && '10m') }),
+      startRun(names, { ...flags, searchFor: searchFor ?? (flags.runs === undefined && '10m') }),
     );
   addExploreFlags(explore);
 
@@ -242,7 +181,9 @@ function programOf(io: Io, actions: Actions): Command {
     .option('--fail-on <what>', failOnHelp)
     .option('--baseline <file>', baselineHelp)
     .option('--update-baseline', updateBaselineHelp)
-    .action((sources: string[], flags: MergeFlags) => actions.merge(sources, flags));
+    .action(async (sources: string[], flags: MergeFlags) =>
+      exit(await (await import('./commands/merge.ts')).merge(sources, flags, io)),
+    );
 
   program
     .command('coverage')
@@ -250,7 +191,7 @@ function programOf(io: Io, actions: Actions): Command {
     .argument('[words...]', 'names and flags, as for run; --all lists every file and line')
     .allowUnknownOption()
     .passThroughOptions()
-    .action((words: string[]) => actions.coverage(words));
+    .action(async (words: string[]) => exit(await (await import('./commands/coverage.ts')).coverage(words, io)));
 
   const recover = program
     .command('recover')
@@ -260,7 +201,9 @@ function programOf(io: Io, actions: Actions): Command {
     .option('--json', 'print the list of --check as JSON')
     .option('--force', 'give up what cannot be undone or verified, and list it')
     .option('--env <environment>', 'docker: also find by label what any run left on the Docker engine')
-    .action((directories: string[], flags: RecoverFlags) => actions.recover(directories, flags));
+    .action(async (directories: string[], flags: RecoverFlags) =>
+      exit(await (await import('./commands/recover.ts')).recover(directories, flags, io)),
+    );
 
   const halt = program
     .command('halt')
@@ -272,11 +215,13 @@ function programOf(io: Io, actions: Actions): Command {
       'how long to wait until the faults are gone; exit with 5 when a run is left (default: 60)',
     )
     .option('--json', 'print JSON')
-    .action((reason: string | undefined, flags: HaltFlags) => actions.halt(reason, flags));
+    .action(async (reason: string | undefined, flags: HaltFlags) =>
+      exit(await (await import('./commands/halt.ts')).halt(reason, flags, io)),
+    );
   const resume = program
     .command('resume')
     .description('allow runs again after a halt; only root lifts the halt of root')
-    .action((flags: PlaceFlags) => actions.resume(flags));
+    .action(async (flags: PlaceFlags) => exit(await (await import('./commands/halt.ts')).resume(io, flags)));
 
   program
     .command('serve')
@@ -288,7 +233,7 @@ function programOf(io: Io, actions: Actions): Command {
     .option('--out <directory>', 'holds the runs and the audit log (default: "out" of the file, or results)')
     .option('--keep <number>', "delete the server's runs but the newest ones (default: keep all)")
     .option('--dry-run', 'print the next ten times of each schedule; start nothing')
-    .action((flags: ServeFlags) => actions.serve(flags));
+    .action(async (flags: ServeFlags) => exit(await (await import('./commands/serve.ts')).serve(flags, io)));
 
   program
     .command('proxy')
@@ -302,7 +247,7 @@ function programOf(io: Io, actions: Actions): Command {
     .option('--seed <number>', 'decides which connections a toxicity hits (1)')
     .option('--proxy-metrics', 'count the bytes of each proxy at GET /metrics')
     .option('--runtime-metrics', 'show memory and processor time there')
-    .action((flags: ProxyFlags) => actions.proxy(flags));
+    .action(async (flags: ProxyFlags) => exit(await (await import('./commands/proxy.ts')).proxy(flags, io)));
 
   program
     .command('doctor')
@@ -311,21 +256,23 @@ function programOf(io: Io, actions: Actions): Command {
     .option('--json', 'print JSON')
     .option('--config <file>', 'check the cluster that this file describes, and print the Role for it')
     .option('--sidecar-image <image>', 'try this ready image for the containers that inject faults')
-    .action((flags: DoctorFlags) => actions.doctor(flags));
+    .action(async (flags: DoctorFlags) => exit(await (await import('./commands/doctor.ts')).doctor(flags, io)));
 
   program
     .command('report')
     .description('open the report of the last run in a browser, and print its path')
     .option(...among)
     .option('--no-open', 'only print the path, as without a terminal')
-    .action((flags: ReportFlags) => actions.report(flags));
+    .action(async (flags: ReportFlags) => (await import('./commands/report.ts')).report(flags, io));
   program
     .command('history')
     .description('list earlier runs, the newest last')
     .argument('[directory]', 'the directory that holds them', 'results')
     .option('--keep <number>', 'first delete all runs but the newest ones')
     .option('--json', 'print JSON')
-    .action((directory: string, flags: HistoryFlags) => actions.history(directory, flags));
+    .action(async (directory: string, flags: HistoryFlags) =>
+      (await import('./commands/history.ts')).history(directory, flags, io),
+    );
   program
     .command('compare')
     .description('show what changed between two runs')
@@ -333,14 +280,18 @@ function programOf(io: Io, actions: Actions): Command {
     .argument('<run>', 'the same')
     .option(...among)
     .option('--json', 'print JSON')
-    .action((before: string, later: string, flags: CompareFlags) => actions.compare([before, later], flags));
+    .action(async (before: string, later: string, flags: CompareFlags) =>
+      (await import('./commands/compare.ts')).compare([before, later], flags, io),
+    );
   program
     .command('trend')
     .description('show how experiments went over time, and which got worse or are flaky')
     .argument('[names...]', 'suites or experiments; without names, all of the last run')
     .option(...among)
     .option('--json', 'print JSON')
-    .action((names: string[], flags: TrendFlags) => actions.trend(names, flags));
+    .action(async (names: string[], flags: TrendFlags) =>
+      (await import('./commands/trend.ts')).trend(names, flags, io),
+    );
 
   program
     .command('list')
@@ -348,7 +299,13 @@ function programOf(io: Io, actions: Actions): Command {
     .option('--config <file>', "with the experiments of this file's plugins and target")
     .option('--target <name or file>', 'with the experiments of this target')
     .option('--json', 'print JSON')
-    .action((flags: ListFlags) => actions.list(flags));
+    .action(async (flags: ListFlags) => {
+      const { list } = await import('./commands/list.ts');
+      const isBuiltIn = given === undefined && flags.config === undefined && flags.target === undefined;
+      if (isBuiltIn) return list((await import('./listed.ts')).experiments, io, flags);
+      const { experimentsFor } = await import('./commands/list-target.ts');
+      list(await experimentsFor(flags, io, await load()), io, flags);
+    });
 
   program
     .command('job')
@@ -361,7 +318,7 @@ function programOf(io: Io, actions: Actions): Command {
     .option('--shards <number>', 'print an Indexed Job that splits the work')
     .option('--secret <name>', 'set the keys of this Secret as variables')
     .passThroughOptions()
-    .action((words: string[], flags: JobFlags) => actions.job(words, flags));
+    .action(async (words: string[], flags: JobFlags) => (await import('./commands/job.ts')).job(words, flags, io));
 
   program
     .command('completion')

@@ -12,6 +12,9 @@ const switches = [
   ['metrics-collection', 'collect metrics, and the series behind the charts'],
 ] as const;
 
+/** Collects the values of a flag that may be repeated. */
+const repeated = (value: string, earlier: readonly string[] = []) => [...earlier, value];
+
 export function addRunFlags(run: Command): void {
   const option = (flags: string, description: string): void => void run.addOption(new Option(flags, description));
 
@@ -43,13 +46,9 @@ export function addRunFlags(run: Command): void {
   run.option(
     '--endpoint <pattern>',
     "test these endpoints of the traffic, such as 'POST /orders*'; may be repeated",
-    (pattern, earlier: readonly string[] = []) => [...earlier, pattern],
+    repeated,
   );
-  run.option(
-    '--test <name>',
-    'with "tests": run only this test, file or group; may be repeated',
-    (name, earlier: readonly string[] = []) => [...earlier, name],
-  );
+  run.option('--test <name>', 'with "tests": run only this test, file or group; may be repeated', repeated);
   option('--all-cases', 'with races and calls: also run the cases that are equivalent to others');
 
   option('--recover', 'first undo what earlier runs left on this machine, instead of refusing to start');
@@ -149,7 +148,7 @@ export function addTestFlags(test: Command, run: Command): void {
   test.option(
     '--entry <function>',
     'also test this function where your tests call it, as in shop.orders.place; may be repeated',
-    (name, earlier: readonly string[] = []) => [...earlier, name],
+    repeated,
   );
   const others = new Map(run.options.map((option) => [option.long, Object.create(option) as Option]));
   others.delete('--target');
@@ -192,19 +191,14 @@ export function addExploreFlags(explore: Command): void {
 }
 
 function addScenarioFlags(command: Command): void {
-  const option = (flags: string, description: string): void => void command.addOption(new Option(flags, description));
-  option('--stop-on-failure', 'end a search or a range of seeds at the first run that fails');
-  option('--faults <names>', 'on a real system: generate only these faults, such as crash,pause');
-  option('--skip-faults <names>', 'on a real system: generate none of these faults');
+  command.option('--stop-on-failure', 'end a search or a range of seeds at the first run that fails');
+  command.option('--faults <names>', 'on a real system: generate only these faults, such as crash,pause');
+  command.option('--skip-faults <names>', 'on a real system: generate none of these faults');
 }
 
 function addShardFlags(command: Command): void {
-  command.addOption(
-    new Option('--shard <I/N>', 'run one of N parts, such as 3/8, for "merge" to join; index/8 in an Indexed Job'),
-  );
-  command.addOption(
-    new Option('--print-shard', 'also write the shard to standard output, so that "merge" can read it from a log'),
-  );
+  command.option('--shard <I/N>', 'run one of N parts, such as 3/8, for "merge" to join; index/8 in an Indexed Job');
+  command.option('--print-shard', 'also write the shard to standard output, so that "merge" can read it from a log');
 }
 
 /** A switch with a value, or the value that is none. */

@@ -32,7 +32,6 @@ export type {
   DirectedLink,
   DiskControl,
   FileControl,
-  HarmControl,
   LinkControl,
   LinkCounter,
   LinkProbe,
@@ -51,7 +50,6 @@ export {
   EXTENSION_HELPERS,
   type Extension,
   type ExtensionHost,
-  type Helper,
   type Machine,
   type StartedExtension,
 } from './cluster/extension.ts';
@@ -77,14 +75,14 @@ export { RunHealing } from './cluster/healing.ts';
 export type { HookContext, Hooks } from './cluster/hooks.ts';
 export type { Journal, JournalEntry } from './cluster/journal.ts';
 export type { CallRule, LinkRule, LinkRuleInput, PacketRule } from './cluster/link-rule.ts';
-export { firstBytesSchema, isBlocking, isOfPackets, linkRuleSchema } from './cluster/link-rule.ts';
+export { firstBytesSchema, isOfPackets, linkRuleSchema } from './cluster/link-rule.ts';
 export type { Mark } from './cluster/mark.ts';
 export { causeOf } from './cluster/migrate-cause.ts';
 export { type OutputEnd, quoteOutput } from './cluster/output-end.ts';
 export type { Promises, Terms } from './cluster/promises.ts';
 export type { HistoryRecorder } from './cluster/recorder.ts';
 export type { ResidueFinding } from './cluster/residue.ts';
-export { leaderOf, NoVictim, select } from './cluster/select.ts';
+export { leaderOf } from './cluster/select.ts';
 export type { NodeSelection } from './cluster/selection.ts';
 export { describeSelection } from './cluster/selection.ts';
 export { clusterNodesOf, reachedBy, type Service, serversOf } from './cluster/services.ts';
@@ -99,7 +97,6 @@ export type {
   InProcessNode,
   Listening,
   LogRecord,
-  MessageProbe,
   MessageProbes,
   MessageRule,
   MessagesProbed,
@@ -115,7 +112,7 @@ export * from './cluster/volumes.ts';
 export { counted } from './counted.ts';
 export { CALL_TAP, type CaseRun, type CaseSelection, type Cases, FIRST_START } from './experiment/cases.ts';
 export { categoryNames, categoryOfSuite } from './experiment/categories.ts';
-export type { EntryData, RunConfiguration } from './experiment/configuration.ts';
+export type { RunConfiguration } from './experiment/configuration.ts';
 export { runConfigurationSchema } from './experiment/configuration.ts';
 export type { ExperimentDefinition } from './experiment/define.ts';
 export { experiment, needsOf, suiteOf } from './experiment/define.ts';
@@ -123,13 +120,11 @@ export type { Experiment, LeftOut } from './experiment/experiment.ts';
 export { fit, fitted, misfit } from './experiment/fits.ts';
 export { withNeedsOf } from './experiment/needs.ts';
 export { Obstacle } from './experiment/obstacle.ts';
-export type { Offer } from './experiment/offer.ts';
 export { offersOf } from './experiment/offer.ts';
 export { policyOf } from './experiment/run-policy.ts';
-export type { Opportunity, Schedule } from './experiment/schedule.ts';
-export { greatestDurationMs, greatestHarm, hasRounds, scheduleOf } from './experiment/schedule.ts';
+export { greatestDurationMs, hasRounds, scheduleOf } from './experiment/schedule.ts';
 export type { Probe, StopCondition } from './experiment/stop-condition.ts';
-export { defaultStopConditions, describeStop, stopConditionSchema } from './experiment/stop-condition.ts';
+export { defaultStopConditions, describeStop } from './experiment/stop-condition.ts';
 export { failoverWaitMs, LEAST_RATE } from './experiment/terms.ts';
 export type { TimelineEntry } from './experiment/timeline.ts';
 export { at, every, inTurn, seconds, when } from './experiment/timeline.ts';
@@ -154,7 +149,6 @@ export { shrink } from './exploration/shrink/shrink.ts';
 export { simplerValues } from './exploration/shrink/simpler-values.ts';
 export * from './faults/catalogue.ts';
 export { type CommandFaultOptions, commandFault } from './faults/command-fault.ts';
-export { crash } from './faults/crash.ts';
 export { describeFault } from './faults/describe.ts';
 export type { Fault, FaultData, Proof } from './faults/fault.ts';
 export {
@@ -168,15 +162,11 @@ export { hardness, intensityField, type LinkFaultOptions, linkFault, linkFields 
 export type { SearchUsage } from './faults/search-usage.ts';
 export { whyNotFillable } from './faults/victim-placeholders.ts';
 export { VictimDisks } from './faults/volume-fault.ts';
-export { wipe } from './faults/wipe.ts';
 export { groupBy, groupsOf, isNonEmpty, type NonEmpty } from './groups.ts';
 export { type InjectionWindow, injectedNs, injectionWindows, isWithin } from './history/injection-windows.ts';
 export { recordHistory } from './history/record.ts';
 export { harmWindows, partitionsOf, type Window } from './history/windows.ts';
-export { metricCatalogue } from './metrics/catalogue.ts';
-export type { Measured } from './metrics/measured.ts';
-export { measured } from './metrics/measured.ts';
-export type { Measurement, Metric } from './metrics/metric.ts';
+export type { Metric } from './metrics/metric.ts';
 export { meanOf, meanTimeOf, quantileOf } from './metrics/statistics.ts';
 export { detections } from './metrics/time-to-detect.ts';
 export { corePlugin } from './plugin/core-plugin.ts';
@@ -190,7 +180,7 @@ export type {
   Reservation,
   ReservingRun,
 } from './plugin/platform.ts';
-export type { Factory, Kind, Kinds, Plugin, System } from './plugin/plugin.ts';
+export type { Plugin, System } from './plugin/plugin.ts';
 export { Registry } from './plugin/registry.ts';
 export type { TestsResult } from './result/case.ts';
 export {
@@ -205,7 +195,7 @@ export {
   wasInjected,
 } from './result/case.ts';
 export { categoriesOf } from './result/categories-of.ts';
-export { byCause, withoutNumber } from './result/causes.ts';
+export { withoutNumber } from './result/causes.ts';
 export type { PathResult } from './result/endpoint.ts';
 export {
   ENDPOINTS_TESTED,
@@ -246,7 +236,7 @@ export { rehearsal } from './run/injection/rehearsal.ts';
 export { Interrupted } from './run/interrupted.ts';
 export { mergeResults, type RawFigures } from './run/merge.ts';
 export { describeLack } from './run/phases/liveness.ts';
-export { type Look, quietMsOn, type Rest, untilAtRest } from './run/phases/rest.ts';
+export { type Look, quietMsOn, untilAtRest } from './run/phases/rest.ts';
 export type { ExperimentPlace, RunPlace } from './run/place.ts';
 export { memoryPlace } from './run/place.ts';
 export type { RunnerOptions } from './run/runner.ts';
@@ -254,10 +244,9 @@ export { ChaosTestRunner, fittedToRun } from './run/runner.ts';
 export type { SuiteOptions } from './run/suite.ts';
 export { ChaosTestSuite } from './run/suite.ts';
 export { NeverEnds, TERMINATES } from './run/verdict/endless.ts';
-export { exitCodeOf, MISUSE_EXIT_CODE } from './run/verdict/exit-code.ts';
+export { exitCodeOf } from './run/verdict/exit-code.ts';
 export { frameworkChecks } from './run/verdict/framework-checks.ts';
 export { logsOf, withLogs } from './run/verdict/log-evidence.ts';
-export { forbidden } from './safety/admission.ts';
 export type { Alert, AlertChannel, AlertEvent } from './safety/alert.ts';
 export { alertEvents } from './safety/alert.ts';
 export { CircuitBreaker } from './safety/circuit-breaker.ts';
@@ -275,14 +264,12 @@ export { flagsOf } from './settings/flags.ts';
 export { Misuse } from './settings/misuse.ts';
 export { nearest } from './settings/nearest.ts';
 export { fillPlaceholders, type Placeholder, type PlaceholderScope, placeholdersIn } from './settings/placeholders.ts';
-export type { SettingSources } from './settings/resolve.ts';
 export { resolveSettings } from './settings/resolve.ts';
 export type { ChaosTestConfig } from './settings/settings.ts';
 export { settingsSchema } from './settings/settings.ts';
 export { workloads } from './workloads/catalogue.ts';
 export { isServed } from './workloads/driver.ts';
 export { type RegisterOptions, register } from './workloads/register.ts';
-export type { SetOptions } from './workloads/set.ts';
 export { set } from './workloads/set.ts';
 export { drawSizes, filled, unfilled } from './workloads/sizes.ts';
 export { spending } from './workloads/spending.ts';

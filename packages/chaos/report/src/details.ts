@@ -5,10 +5,11 @@ import {
   type ExperimentResult,
   type FailurePoint,
   findingsIn,
+  groupsOf,
   type LeftOut,
-  type MeasuredMetric,
   type ResilientBehavior,
 } from '@qflow/core';
+import { uniq } from 'es-toolkit/array';
 import { caseCounts } from './cases/coverage.ts';
 
 /** All experiments of a run, in the order of the categories. */
@@ -95,14 +96,10 @@ export const partsLeftOut = (result: ChaosTestResults): readonly MissingPart[] =
 function eachOnce<Thing extends object>(
   all: readonly (readonly [experiment: string, thing: Thing])[],
 ): readonly (Thing & { readonly experiments: readonly string[] })[] {
-  const found = new Map<string, Thing & { readonly experiments: string[] }>();
-  for (const [experiment, thing] of all) {
-    const key = JSON.stringify(thing);
-    const known = found.get(key) ?? { ...thing, experiments: [] };
-    found.set(key, known);
-    if (!known.experiments.includes(experiment)) known.experiments.push(experiment);
-  }
-  return [...found.values()];
+  return groupsOf(all, ([, thing]) => JSON.stringify(thing)).map((same) => ({
+    ...same[0][1],
+    experiments: uniq(same.map(([experiment]) => experiment)),
+  }));
 }
 
 export const failurePointsOf = (result: ChaosTestResults): readonly FailurePoint[] =>
@@ -120,8 +117,3 @@ export const headlinesIn = (details: readonly ExperimentResult[]) =>
   headlines.filter(({ metric }) =>
     details.some(({ metrics }) => (metrics[metric]?.value ?? metrics[metric]?.atLeast) !== undefined),
   );
-
-export const headlineOf = (
-  detail: ExperimentResult,
-  metric: (typeof headlines)[number]['metric'],
-): MeasuredMetric | undefined => detail.metrics[metric];

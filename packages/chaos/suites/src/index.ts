@@ -10,8 +10,6 @@ import { multipleFailures } from './nodes/multiple-failures.ts';
 import { resources } from './resources/index.ts';
 import { storageExhaustion } from './resources/storage-exhaustion.ts';
 
-export { neverUsesDamage, resumesSync, syncsBySnapshot, votesAgain } from '@qflow/plugin';
-
 export { anythingAtOnce } from './worlds/everything.ts';
 
 /** Every experiment that ships, suite by suite. */

@@ -19,21 +19,16 @@ export function history(directory: string, { keep, json }: HistoryFlags, io: Io)
     found = { ...found, runs: found.runs.slice(-most) };
   }
   tellStrange(found.strange, io);
+  const records = found.runs.map(({ record }) => record);
   if (json === true) {
-    io.out(
-      `${JSON.stringify(
-        found.runs.map(({ record }) => record),
-        undefined,
-        2,
-      )}\n`,
-    );
+    io.out(`${JSON.stringify(records, undefined, 2)}\n`);
     return;
   }
   if (found.runs.length === 0) {
     io.out(`No run was kept in ${shownPath(root, io.workingDirectory) || '.'}.\n`);
     return;
   }
-  const rows = found.runs.map(({ record }) => rowOf(record));
+  const rows = records.map(rowOf);
   const widths = [0, 1, 2, 3].map((column) => Math.max(...rows.map((row) => row[column]!.length)));
   for (const row of rows)
     io.out(

@@ -25,16 +25,10 @@ import {
   runsCompared,
   shownPath,
 } from '@qflow/runner/results';
-import type { Io } from '@qflow/runner/terminal';
+import type { Io, RunFlags } from '@qflow/runner/terminal';
 import { mergeSearch, mergeSeeds } from '@qflow/search';
 
-export interface MergeFlags {
-  readonly out?: string;
-  readonly report?: string;
-  readonly failOn?: string;
-  readonly baseline?: string;
-  readonly updateBaseline?: true;
-}
+export type MergeFlags = Pick<RunFlags, 'out' | 'report' | 'failOn' | 'baseline' | 'updateBaseline'>;
 
 /** Makes one result of the shards of a run. Resolves with the exit code of the whole run. @throws Misuse */
 export async function merge(sources: readonly string[], flags: MergeFlags, io: Io): Promise<number> {
@@ -79,12 +73,8 @@ export async function merge(sources: readonly string[], flags: MergeFlags, io: I
   const before = earlier.runs.filter(
     (run) => !shards.some((shard) => shard.directory && shard.directory === run.directory),
   );
-  const files = formats.flatMap((format) =>
-    format.render(
-      result,
-      before.map(({ record }) => record),
-    ),
-  );
+  const records = before.map(({ record }) => record);
+  const files = formats.flatMap((format) => format.render(result, records));
   for (const file of [recordFile(recordOf(result)), ...files]) directory.write(file);
   const note = (line: string): void => io.out(`${line}\n`);
   if (baseline?.isUpdated) note(updateBaseline(baseline.file, result, io.workingDirectory));

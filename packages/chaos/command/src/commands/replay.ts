@@ -1,12 +1,9 @@
 import { exitCodeOf, Interrupted, Misuse, parseRunFile, type RunFile } from '@qflow/core';
-import { type Catalogues, listen, oneRun, readText, thisProgram, withPlugins } from '@qflow/runner';
-import type { Io } from '@qflow/runner/terminal';
+import { type Catalogues, listen, oneRun, readNamedFile, thisProgram, withPlugins } from '@qflow/runner';
+import type { Io, RunFlags } from '@qflow/runner/terminal';
 import { breachOf, comparison, moduleFor, orderOf, withModule } from '@qflow/search';
 
-export interface ReplayFlags {
-  readonly target?: string;
-  readonly config?: string;
-}
+export type ReplayFlags = Pick<RunFlags, 'target' | 'config'>;
 
 /** Runs what a file says once more, and tells whether the same came out. Resolves with the exit code of that run. @throws Misuse */
 export async function replay(file: string, flags: ReplayFlags, io: Io, known: Catalogues): Promise<number> {
@@ -19,14 +16,7 @@ export async function replay(file: string, flags: ReplayFlags, io: Io, known: Ca
     const { experiment, seed, outcome, target } = recorded;
     io.out(`Replaying ${experiment} with ${target.name} in simulation, seed ${seed}, recorded as ${outcome.verdict}\n`);
     const report = await oneRun(orderOf(recorded, program), catalogues, interruption.signal);
-    if (interruption.signal.aborted) {
-      return exitCodeOf({
-        verdicts: [],
-        hasResidue: false,
-        interruption: reasonOf(interruption.signal),
-        strict: false,
-      });
-    }
+    if (interruption.signal.aborted) return exitCodeOf({ verdicts: [], interruption: reasonOf(interruption.signal) });
 
     const { verdict, reason } = report.file.outcome;
     for (const fault of report.file.timeline) io.out(`  ${faultLine(fault)}\n`);
@@ -35,12 +25,7 @@ export async function replay(file: string, flags: ReplayFlags, io: Io, known: Ca
     if (isSameBuild && !isSameRun) {
       io.out(`${await breachOf(orderOf(recorded, program), catalogues, interruption.signal)}\n`);
     }
-    const exitCode = exitCodeOf({
-      verdicts: [verdict],
-      hasResidue: report.hasResidue,
-      interruption: null,
-      strict: false,
-    });
+    const exitCode = exitCodeOf({ verdicts: [verdict], hasResidue: report.hasResidue });
     // A pass that is another run than the recorded one, by the same program, shows nothing.
     return exitCode === 0 && isSameBuild && !isSameRun ? 3 : exitCode;
   } finally {
@@ -50,15 +35,7 @@ export async function replay(file: string, flags: ReplayFlags, io: Io, known: Ca
 
 /** @throws Misuse when there is no such file, or it is no run that can be replayed */
 export function readRunFile(file: string, { workingDirectory }: Pick<Io, 'workingDirectory'>): RunFile {
-  let text: string;
-  try {
-    text = readText(file, workingDirectory);
-  } catch (thrown) {
-    if (thrown instanceof Misuse) throw thrown;
-    const { code } = thrown as NodeJS.ErrnoException;
-    const why = { ENOENT: 'there is no such file', EACCES: 'no permission to read it', EISDIR: 'it is a directory' };
-    throw new Misuse(file, `${file}: ${why[code as keyof typeof why] ?? String(thrown)}`);
-  }
+  const text = readNamedFile(file, workingDirectory, (why) => new Misuse(file, `${file}: ${why}`));
   const recorded = parseRunFile(text, file);
   if (recorded.environment !== 'simulation') {
     throw new Misuse(file, `${file}: runs on ${recorded.environment} do not replay; only simulated ones do`);

@@ -4,26 +4,14 @@ import type { CallControl } from './calls.ts';
 import type { Harm, LastingHarm } from './harms/harm.ts';
 import type { LinkRule } from './link-rule.ts';
 import type { ClusterNode } from './node.ts';
+import type { ProcessIdentity } from './process-identity.ts';
 import type { Lift } from './undo.ts';
 
 // A control writes each of its fault events into the history, phase `invoked`: `f` is the name of the capability that it uses
 // (`processes.kill`, `processes.restart` for `start`, `disks.wipe`, `trace.arm`, …), `value` is `{node, …}`. Links write
 // `links.cut`, `links.delay`, … with `{rule, links, …}`, and `links.remove` with `{rule}`.
 
-/** A process that no other can be mistaken for: pids are used again, start times within one boot are not. */
-export interface ProcessIdentity {
-  readonly pid: number;
-  /** Start time as the kernel counts it (field 22 of /proc/PID/stat); a counter in simulation. */
-  readonly startTime: string;
-  readonly bootId: string;
-  /**
-   * The processes that are signalled with it: its descendants, and with `group` also the process group that it leads, as a node
-   * that the run started does. Absent: none.
-   */
-  readonly reach?: 'group' | 'descendants';
-  /** A number that its descendants inherit. It finds daemons, which have left their parent. */
-  readonly tag?: string;
-}
+export type { ProcessIdentity };
 
 /** As the kernel (or the simulated world) sees it, never as the node says. */
 export type ProcessState = 'running' | 'paused' | 'gone';

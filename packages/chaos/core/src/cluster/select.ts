@@ -1,4 +1,6 @@
 import type { Random } from '@qflow/ports';
+import { maxBy } from 'es-toolkit/array';
+import { groupsOf } from '../groups.ts';
 import type { Cluster, ClusterNode, Observation } from './cluster.ts';
 import { countOf, describeSelection, type NodeSelection, serviceNamedBy } from './selection.ts';
 import { serviceIn } from './services.ts';
@@ -58,23 +60,10 @@ export async function select(
   if (context.turn !== undefined) return inTurn(cluster, free, count, selection, context.turn);
 
   const leader = await currentLeader(cluster, nodes, context);
-  if (role === 'follower')
-    return sample(
-      free.filter(({ name }) => name !== leader.name),
-      count,
-      selection,
-      context,
-    );
+  const followers = free.filter(({ name }) => name !== leader.name);
+  if (role === 'follower') return sample(followers, count, selection, context);
   // Whoever leads, and who would lead with it: any others, since leaders rotate.
-  return [
-    leader,
-    ...sample(
-      free.filter(({ name }) => name !== leader.name),
-      count - 1,
-      selection,
-      context,
-    ),
-  ];
+  return [leader, ...sample(followers, count - 1, selection, context)];
 }
 
 /** Sooner or later one of them leads. */
@@ -123,15 +112,11 @@ async function currentLeader(
 
 /** Whom most observations name as leader, or undefined. */
 export function leaderOf(observations: readonly Observation[]): string | undefined {
-  const votes = new Map<string, number>();
-  for (const { answered, leader } of observations) {
-    if (answered && leader !== undefined) votes.set(leader, (votes.get(leader) ?? 0) + 1);
-  }
-  let most: string | undefined;
-  for (const [name, count] of votes) {
-    if (most === undefined || count > votes.get(most)!) most = name;
-  }
-  return most;
+  const votes = observations.flatMap(({ answered, leader }) => (answered && leader !== undefined ? leader : []));
+  return maxBy(
+    groupsOf(votes, (name) => name),
+    ({ length }) => length,
+  )?.[0];
 }
 
 function sample(

@@ -25,7 +25,7 @@ export const runFileSchema = z.strictObject({
   rules: safetyRulesSchema,
   /** Null: the experiment's own. */
   configuration: runConfigurationSchema.nullable(),
-  /** `duration` repeated the experiment's own timeline. Earlier versions stretched it, however far. */
+  /** `duration` repeated the experiment's own timeline. Without this key, it stretched the timeline, however far. */
   hasRounds: z.literal(true).optional(),
   /** The faults as they resolved: whom they hit, and when. A record, not an order: replay draws them again. */
   timeline: z.array(

@@ -1,9 +1,10 @@
 import * as z from 'zod';
 import type { Fault } from './fault.ts';
-import { faultDataSchema } from './fault-options.ts';
-import { hardness, intensityField, type LinkFaultOptions, linkFault, linkFields } from './link-fault.ts';
+import { faultDataSchema, type OptionsOf } from './fault-options.ts';
+import { hardness, intensityField, linkFault, linkFields, partsOf } from './link-fault.ts';
 
 const fields = {
+  /** At intensity 0.5, of each link and each way. */
   bytesPerSecond: z.number().min(1),
   burstBytes: z
     .int()
@@ -13,29 +14,18 @@ const fields = {
 
 export const bandwidthSchema = faultDataSchema('bandwidth', { ...linkFields, ...fields, ...intensityField });
 
-export interface BandwidthOptions extends LinkFaultOptions {
-  /** At intensity 0.5, of each link and each way. */
-  readonly bytesPerSecond: number;
-  readonly burstBytes?: number | undefined;
-  readonly intensity?: number | undefined;
-}
-
 /** The probe's message takes so long at least beyond the burst, and is no larger than that allows. */
 const PROBED_MS = 300;
 
 /** Limits how many bytes a second go over links, after a first burst. */
-export function bandwidth(options: BandwidthOptions): Fault {
+export function bandwidth(options: OptionsOf<typeof bandwidthSchema>): Fault {
   const checked = bandwidthSchema.parse({ kind: 'bandwidth', ...options });
-  const { nodes, shape, way, burstBytes, intensity } = checked;
+  const { burstBytes, intensity } = checked;
   const bytesPerSecond = checked.bytesPerSecond / hardness(intensity);
   const beyond = Math.ceil((bytesPerSecond * PROBED_MS) / 1_000);
   return linkFault({
-    name: 'bandwidth',
+    ...partsOf(checked),
     wording: { cluster: 'network narrowed' },
-    data: { ...checked, shape: shape as never },
-    nodes,
-    shape,
-    way,
     rule: { kind: 'bandwidth', bytesPerSecond, burstBytes },
     what: `let ${Math.round(bytesPerSecond / 1_000)} kB a second through the links`,
     atIntensity: (wanted) => bandwidth({ ...options, intensity: wanted }),

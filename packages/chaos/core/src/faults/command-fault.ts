@@ -1,3 +1,4 @@
+import { uniqBy } from 'es-toolkit/array';
 import type { Cluster, ClusterNode } from '../cluster/cluster.ts';
 import {
   type Command,
@@ -141,10 +142,8 @@ function commandsFor(options: CommandFaultOptions, cluster: Cluster, node: Clust
 }
 
 /** Commands without placeholders are the same for all victims, and run once. */
-function distinct(all: readonly Commands[]): readonly Commands[] {
-  const keys = all.map(({ inject, undo }) => JSON.stringify([inject, undo.run, undo.verify]));
-  return all.filter((_, index) => keys.indexOf(keys[index]!) === index);
-}
+const distinct = (all: readonly Commands[]): Commands[] =>
+  uniqBy(all, ({ inject, undo }) => JSON.stringify([inject, undo.run, undo.verify]));
 
 /** A `verify` that always succeeds shows nothing, and the undo would remove an effect that this run did not cause. */
 async function requireAbsent(control: CommandControl, { undo }: Commands, timeoutMs: number): Promise<void> {

@@ -6,21 +6,17 @@ import type { DiskControl } from '../cluster/controls.ts';
 import { logFlipped } from '../cluster/harms/log-flipped.ts';
 import { describeSelection } from '../cluster/selection.ts';
 import type { Fault } from './fault.ts';
-import { control, type FaultOptions, faultDataSchema } from './fault-options.ts';
+import { control, faultDataSchema, type OptionsOf } from './fault-options.ts';
 
-const how = z.enum(['tear', 'flip']);
-const log = z.number().min(0).max(1).optional();
-export const damageLogSchema = faultDataSchema('damage-log', { how, log });
+export const damageLogSchema = faultDataSchema('damage-log', {
+  /** `tear`: half a record at the end, as after a crash. `flip`: one bit in the middle, with sound records after it. */
+  how: z.enum(['tear', 'flip']),
+  /** Which of a node's logs, in the order of their names: 0 is the first, 1 the last. Default: the one that its target names. */
+  log: z.number().min(0).max(1).optional(),
+});
 
 const RECORDS_WITHIN_MS = 5_000;
 const POLL_MS = 50;
-
-export interface DamageLogOptions extends FaultOptions {
-  /** `tear`: half a record at the end, as after a crash. `flip`: one bit in the middle, with sound records after it. */
-  readonly how: z.infer<typeof how>;
-  /** Which of a node's logs, in the order of their names: 0 is the first, 1 the last. Default: the one that its target names. */
-  readonly log?: number | undefined;
-}
 
 /**
  * Kills nodes and damages their logs: it tears off the last record, or flips a bit.
@@ -28,7 +24,7 @@ export interface DamageLogOptions extends FaultOptions {
  * After either the node is started. One that refuses a flipped bit is healed by emptying its disk and starting it.
  * Whether a node uses a damaged log without a word is for the checks to find.
  */
-export function damageLog({ nodes, how, log }: DamageLogOptions): Fault {
+export function damageLog({ nodes, how, log }: OptionsOf<typeof damageLogSchema>): Fault {
   const which = log === undefined ? 'the log' : 'one of the logs';
   return {
     name: 'damage-log',
@@ -79,7 +75,7 @@ export function damageLog({ nodes, how, log }: DamageLogOptions): Fault {
 async function untilLogsHaveRecords(
   { clock, disks }: Cluster,
   victims: readonly ClusterNode[],
-  { how, log }: Pick<DamageLogOptions, 'how' | 'log'>,
+  { how, log }: Omit<OptionsOf<typeof damageLogSchema>, 'nodes'>,
 ): Promise<void> {
   const endNs = clock.nowNs() + RECORDS_WITHIN_MS * 1e6;
   // A running node may remove a file while it is read.

@@ -14,6 +14,9 @@ export interface FaultOptions {
 export const faultDataSchema = <Kind extends string, Fields extends z.ZodRawShape>(kind: Kind, fields: Fields) =>
   z.strictObject({ kind: z.literal(kind), nodes: nodeSelectionSchema, ...fields });
 
+/** The options of a fault, from the schema of its data. */
+export type OptionsOf<Schema extends z.ZodType> = FaultOptions & Readonly<Omit<z.input<Schema>, 'kind' | 'nodes'>>;
+
 /** A control that the fault said it needs. @throws Error when the cluster has not got it all the same */
 export function control<Name extends 'processes' | 'disks' | 'volumes' | 'harms' | 'links'>(
   cluster: Cluster,

@@ -5,19 +5,14 @@ import { diskFull } from '../cluster/harms/disk-full.ts';
 import { describeSelection } from '../cluster/selection.ts';
 import { diskRule } from './disk-rule.ts';
 import type { Fault } from './fault.ts';
-import { control, type FaultOptions, faultDataSchema, harmEach, leftOn } from './fault-options.ts';
+import { control, faultDataSchema, harmEach, leftOn, type OptionsOf } from './fault-options.ts';
 
 export const fullDiskSchema = faultDataSchema('full-disk', {
+  /** How long the proof waits for other nodes to write on. Default 6,000. */
   provedWithinMs: z.number().positive().max(9_000).optional(),
+  /** Frees the disk after a second, and reboots the node a second later: some losses show only at the next start. */
   reboot: z.boolean().optional(),
 });
-
-export interface FullDiskOptions extends FaultOptions {
-  /** How long the proof waits for other nodes to write on. Default 6,000. */
-  readonly provedWithinMs?: number | undefined;
-  /** Frees the disk after a second, and reboots the node a second later: some losses show only at the next start. */
-  readonly reboot?: boolean | undefined;
-}
 
 /** So often the log of another node has to have changed while that of a victim stayed as it was. */
 const CHANGES = 8;
@@ -31,7 +26,7 @@ const SAYS_WITHIN_MS = 300;
  *
  * The heal gives the disk space again. The node's next life has space, too.
  */
-export function fullDisk({ nodes, provedWithinMs, reboot }: FullDiskOptions): Fault {
+export function fullDisk({ nodes, provedWithinMs, reboot }: OptionsOf<typeof fullDiskSchema>): Fault {
   const byNode: Fault = {
     name: 'full-disk',
     wording: { nodes: 'left without disk space' },

@@ -1,39 +1,28 @@
 import * as z from 'zod';
 import type { Fault } from './fault.ts';
-import { faultDataSchema } from './fault-options.ts';
-import { hardness, intensityField, type LinkFaultOptions, linkFault, linkFields, medianDelayMs } from './link-fault.ts';
+import { faultDataSchema, type OptionsOf } from './fault-options.ts';
+import { hardness, intensityField, linkFault, linkFields, medianDelayMs, partsOf } from './link-fault.ts';
 
 const fields = {
+  /** At intensity 0.5, each way. */
   delayMs: z.number().min(0).max(60_000),
+  /** How far the delays spread. */
   jitterMs: z.number().min(0).max(60_000).default(0),
   distribution: z.enum(['uniform', 'normal', 'pareto']).default('uniform'),
 };
 
 export const latencySchema = faultDataSchema('latency', { ...linkFields, ...fields, ...intensityField });
 
-export interface LatencyOptions extends LinkFaultOptions {
-  /** At intensity 0.5, each way. */
-  readonly delayMs: number;
-  /** How far the delays spread. */
-  readonly jitterMs?: number | undefined;
-  readonly distribution?: 'uniform' | 'normal' | 'pareto' | undefined;
-  readonly intensity?: number | undefined;
-}
-
 /** Delays everything that goes over links, each way, and keeps it in order. */
-export function latency(options: LatencyOptions): Fault {
+export function latency(options: OptionsOf<typeof latencySchema>): Fault {
   const checked = latencySchema.parse({ kind: 'latency', ...options });
-  const { nodes, shape, way, distribution, intensity } = checked;
+  const { distribution, intensity } = checked;
   const delayMs = checked.delayMs * hardness(intensity);
   const jitterMs = checked.jitterMs * hardness(intensity);
   const spread = jitterMs === 0 ? '' : ` (${distribution} jitter of ${tell(jitterMs)})`;
   return linkFault({
-    name: 'latency',
+    ...partsOf(checked),
     wording: { cluster: 'network slowed down' },
-    data: { ...checked, shape: shape as never },
-    nodes,
-    shape,
-    way,
     rule: { kind: 'delay', delayMs, jitterMs, distribution },
     what: `add ${tell(delayMs)}${spread} of latency to the links`,
     atIntensity: (wanted) => latency({ ...options, intensity: wanted }),

@@ -38,6 +38,12 @@ interface LinkFaultParts {
   readonly measured: Measuring;
 }
 
+/** The parts of a link fault that its checked data gives. */
+export function partsOf(data: Pick<LinkFaultParts, 'nodes' | 'shape' | 'way'> & { readonly kind: string }) {
+  const { kind: name, nodes, shape, way } = data;
+  return { name, nodes, shape, way, data: data as unknown as FaultData };
+}
+
 /** How the harm of a rule shows from end to end. */
 export interface Measuring {
   readonly count: number;

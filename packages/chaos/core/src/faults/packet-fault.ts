@@ -2,12 +2,13 @@ import * as z from 'zod';
 import type { LinkProbe } from '../cluster/controls.ts';
 import type { LinkRule } from '../cluster/link-rule.ts';
 import type { Fault } from './fault.ts';
-import { faultDataSchema } from './fault-options.ts';
-import { hardness, intensityField, type LinkFaultOptions, linkFault, linkFields } from './link-fault.ts';
+import { faultDataSchema, type OptionsOf } from './fault-options.ts';
+import { hardness, intensityField, linkFault, linkFields, partsOf } from './link-fault.ts';
 
 const what = z.enum(['duplication', 'reordering', 'corruption']);
 const fields = {
   what,
+  /** Share of the packets that it hits, at intensity 0.5. */
   share: z.number().min(0).max(0.9),
   /** For reordering: how much later a packet comes, at most. */
   byMs: z.number().min(1).max(10_000).default(20),
@@ -15,30 +16,19 @@ const fields = {
 
 export const packetFaultSchema = faultDataSchema('packet-fault', { ...linkFields, ...fields, ...intensityField });
 
-export interface PacketFaultOptions extends LinkFaultOptions {
-  readonly what: z.infer<typeof what>;
-  /** Share of the packets that it hits, at intensity 0.5. */
-  readonly share: number;
-  readonly byMs?: number | undefined;
-  readonly intensity?: number | undefined;
-}
-
 const MOST = 0.9;
 
 /** Doubles, reorders or corrupts packets below the connections, so that TCP has to make up for it. */
-export function packetFault(options: PacketFaultOptions): Fault {
+export function packetFault(options: OptionsOf<typeof packetFaultSchema>): Fault {
   const checked = packetFaultSchema.parse({ kind: 'packet-fault', ...options });
-  const { nodes, shape, way, what: kind, byMs, intensity } = checked;
+  const { what: kind, byMs, intensity } = checked;
   const share = Math.min(MOST, checked.share * hardness(intensity));
   const rule: LinkRule =
     kind === 'reordering' ? { kind: 'packet-reordering', share, byMs } : { kind: `packet-${kind}`, share };
   return linkFault({
+    ...partsOf(checked),
     name: `packet-${kind}`,
     wording: { cluster: `packets ${participles[kind]}` },
-    data: { ...checked, shape: shape as never },
-    nodes,
-    shape,
-    way,
     rule,
     what: `${verbs[kind]} ${(share * 100).toFixed(1)} % of the packets`,
     atIntensity: (wanted) => packetFault({ ...options, intensity: wanted }),

@@ -1,35 +1,28 @@
 import * as z from 'zod';
 import type { Fault } from './fault.ts';
-import { faultDataSchema } from './fault-options.ts';
-import { hardness, intensityField, type LinkFaultOptions, linkFault, linkFields } from './link-fault.ts';
+import { faultDataSchema, type OptionsOf } from './fault-options.ts';
+import { hardness, intensityField, linkFault, linkFields, partsOf } from './link-fault.ts';
 
-const fields = { share: z.number().min(0).max(0.9), retransmitMs: z.number().min(1).max(10_000).default(200) };
+const fields = {
+  /** Share of the packets that are lost, at intensity 0.5. */
+  share: z.number().min(0).max(0.9),
+  /** How long TCP takes to send a packet again, the first time. */
+  retransmitMs: z.number().min(1).max(10_000).default(200),
+};
 
 export const packetLossSchema = faultDataSchema('packet-loss', { ...linkFields, ...fields, ...intensityField });
-
-export interface PacketLossOptions extends LinkFaultOptions {
-  /** Share of the packets that are lost, at intensity 0.5. */
-  readonly share: number;
-  /** How long TCP takes to send a packet again, the first time. */
-  readonly retransmitMs?: number | undefined;
-  readonly intensity?: number | undefined;
-}
 
 /** The least share that shows in the probe at all. */
 const MOST = 0.9;
 
 /** Loses packets below the connections, so that TCP has to send them again. */
-export function packetLoss(options: PacketLossOptions): Fault {
+export function packetLoss(options: OptionsOf<typeof packetLossSchema>): Fault {
   const checked = packetLossSchema.parse({ kind: 'packet-loss', ...options });
-  const { nodes, shape, way, retransmitMs, intensity } = checked;
+  const { retransmitMs, intensity } = checked;
   const share = Math.min(MOST, checked.share * hardness(intensity));
   return linkFault({
-    name: 'packet-loss',
+    ...partsOf(checked),
     wording: { cluster: 'packets lost' },
-    data: { ...checked, shape: shape as never },
-    nodes,
-    shape,
-    way,
     rule: { kind: 'packet-loss', share, retransmitMs },
     what: `lose ${(share * 100).toFixed(1)} % of the packets`,
     atIntensity: (wanted) => packetLoss({ ...options, intensity: wanted }),

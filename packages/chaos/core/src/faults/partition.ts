@@ -1,35 +1,30 @@
 import * as z from 'zod';
 import type { LinkProbe } from '../cluster/controls.ts';
 import type { Fault } from './fault.ts';
-import { faultDataSchema } from './fault-options.ts';
-import { type LinkFaultOptions, linkFault, linkFields, type Measuring } from './link-fault.ts';
+import { faultDataSchema, type OptionsOf } from './fault-options.ts';
+import { linkFault, linkFields, type Measuring, partsOf } from './link-fault.ts';
 
 const flapping = z.strictObject({ cutMs: z.number().min(10), wholeMs: z.number().min(10) });
 
-export const partitionSchema = faultDataSchema('partition', { ...linkFields, flapping: flapping.optional() });
-
-export interface PartitionOptions extends LinkFaultOptions {
+export const partitionSchema = faultDataSchema('partition', {
+  ...linkFields,
   /** The links are cut for so long and whole for so long, in turns. */
-  readonly flapping?: z.infer<typeof flapping> | undefined;
-}
+  flapping: flapping.optional(),
+});
 
 /**
  * Cuts links: bytes, closes and handshakes wait, and go on after the heal.
  *
  * Nodes that reach fewer than a quorum count as harmed.
  */
-export function partition(options: PartitionOptions): Fault {
+export function partition(options: OptionsOf<typeof partitionSchema>): Fault {
   const { kind, nodes, shape, way, flapping } = partitionSchema.parse({ kind: 'partition', ...options });
   const turns = flapping === undefined ? {} : { flapping };
   const often =
     flapping === undefined ? '' : `, for ${flapping.cutMs} ms at a time and whole for ${flapping.wholeMs} ms,`;
   return linkFault({
-    name: 'partition',
+    ...partsOf({ kind, nodes, shape, way, ...turns }),
     wording: { cluster: 'network cut' },
-    data: { kind, nodes, shape: shape as never, way, ...turns },
-    nodes,
-    shape,
-    way,
     rule: { kind: 'cut', ...turns },
     what: `cut the links${often}`,
     measured: flapping === undefined ? silent : turning(flapping),
@@ -48,7 +43,7 @@ export const silent: Measuring = {
 };
 
 /** Some messages had to wait for the end of a cut, and some did not. */
-function turning({ cutMs, wholeMs }: NonNullable<PartitionOptions['flapping']>): Measuring {
+function turning({ cutMs, wholeMs }: z.infer<typeof flapping>): Measuring {
   const count = 24;
   const heldMs = cutMs / 4;
   const wasHeld = ({ arrived, sent, delaysMs }: LinkProbe): boolean =>

@@ -5,19 +5,16 @@ import type { Cluster, ClusterNode } from '../cluster/cluster.ts';
 import { stopArmed } from '../cluster/harms/stop-armed.ts';
 import { describeSelection } from '../cluster/selection.ts';
 import type { Fault } from './fault.ts';
-import { control, type FaultOptions, faultDataSchema } from './fault-options.ts';
+import { control, faultDataSchema, type OptionsOf } from './fault-options.ts';
 import { provedState } from './proved-state.ts';
 
-const event = z.string().min(1);
 const count = z.int().min(1).max(100);
-export const relapseSchema = faultDataSchema('relapse', { event, nth: count, times: count });
-
-export interface RelapseOptions extends FaultOptions {
+export const relapseSchema = faultDataSchema('relapse', {
   /** What the node says at the moment of each death, and how often it has said so in that life. */
-  readonly event: string;
-  readonly nth: number;
-  readonly times: number;
-}
+  event: z.string().min(1),
+  nth: count,
+  times: count,
+});
 
 const POLL_MS = 5;
 /** For all deaths together: less than an injection may take. */
@@ -28,7 +25,7 @@ const withinMs = 12_000;
  *
  * Each further kill comes at the very moment at which the node reports the event.
  */
-export function relapse({ nodes, event, nth, times }: RelapseOptions): Fault {
+export function relapse({ nodes, event, nth, times }: OptionsOf<typeof relapseSchema>): Fault {
   return {
     name: 'relapse',
     wording: { nodes: 'killed again and again on their way back' },

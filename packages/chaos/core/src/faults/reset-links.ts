@@ -1,19 +1,15 @@
 import type { Fault } from './fault.ts';
 import { faultDataSchema } from './fault-options.ts';
-import { type LinkFaultOptions, linkFault, linkFields } from './link-fault.ts';
+import { type LinkFaultOptions, linkFault, linkFields, partsOf } from './link-fault.ts';
 
 export const resetLinksSchema = faultDataSchema('reset-links', linkFields);
 
 /** Breaks the connections over links, and each new one at its first byte. What is under way is lost. */
 export function resetLinks(options: LinkFaultOptions): Fault {
-  const { kind, nodes, shape, way } = resetLinksSchema.parse({ kind: 'reset-links', ...options });
+  const checked = resetLinksSchema.parse({ kind: 'reset-links', ...options });
   return linkFault({
-    name: 'reset-links',
+    ...partsOf(checked),
     wording: { cluster: 'connections reset' },
-    data: { kind, nodes, shape: shape as never, way },
-    nodes,
-    shape,
-    way,
     rule: { kind: 'reset' },
     what: 'reset the connections',
     measured: {

@@ -1,3 +1,4 @@
+import { sum } from 'es-toolkit/math';
 import type { FaultRecord, MeasuredMetric } from '../result/result.ts';
 import { resultOf } from './catalogue.ts';
 import type { Measured, Span } from './measured.ts';
@@ -54,5 +55,3 @@ function timesInForce(faults: readonly FaultRecord[], endMs: number): readonly S
 
 const overlapMs = (one: Span, other: Span): number =>
   Math.max(0, Math.min(one.toMs, other.toMs) - Math.max(one.fromMs, other.fromMs));
-
-const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);

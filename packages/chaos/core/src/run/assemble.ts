@@ -1,5 +1,7 @@
+import { sumBy } from 'es-toolkit/math';
 import type { Service } from '../cluster/services.ts';
 import { categoryNames, categoryOfSuite } from '../experiment/categories.ts';
+import { groupBy } from '../groups.ts';
 import { availability } from '../metrics/availability.ts';
 import { resultOf } from '../metrics/catalogue.ts';
 import { betweenFailures, mtbf } from '../metrics/mtbf.ts';
@@ -89,24 +91,13 @@ const serviceRecord = ({ name, nodes, role = 'server', calls = [], protocol, ext
 
 /** The experiments by suite, and their summary. */
 export function totalsOf(finished: readonly FinishedExperiment[]) {
+  const byCategory = groupBy(finished, ({ suite }) => categoryOfSuite[suite as keyof typeof categoryOfSuite]);
   const categories = Object.fromEntries(
-    categoryNames.map((category) => [
-      category,
-      categoryOf(
-        category,
-        finished.filter(({ suite }) => categoryOfSuite[suite as keyof typeof categoryOfSuite] === category),
-      ),
-    ]),
+    categoryNames.map((category) => [category, categoryOf(category, byCategory.get(category) ?? [])]),
   ) as Record<(typeof categoryNames)[number], ChaosTestCategoryResults>;
-  const suites = [...new Set(finished.map(({ suite }) => suite))]
-    .filter((name) => !Object.hasOwn(categoryOfSuite, name))
-    .map((name) =>
-      categoryOf(
-        name,
-        finished.filter(({ suite }) => suite === name),
-      ),
-    );
-
+  const suites = [...groupBy(finished, ({ suite }) => suite)]
+    .filter(([name]) => !Object.hasOwn(categoryOfSuite, name))
+    .map(([name, own]) => categoryOf(name, own));
   const details = [...Object.values(categories), ...suites].flatMap((category) => category.details);
   const findings = findingsIn(details).map(({ occurrences, ...finding }) => finding);
   const endpoints = endpointsOf(details);
@@ -136,30 +127,15 @@ function categoryOf(
 /** Figures over all experiments come from the pooled samples, never from means of means. */
 function summaryOf(finished: readonly FinishedExperiment[]): ChaosTestSummary {
   const samples = finished.map(({ outcome }) => outcome.samples);
-  const sum = (of: (sample: (typeof samples)[number]) => number): number =>
-    samples.reduce((total, sample) => total + of(sample), 0);
+  const total = (key: 'due' | 'served' | 'observedMs'): number => sumBy(samples, (sample) => sample[key]);
   const found = samples.flatMap((sample) => sample.outages);
-  const due = sum((sample) => sample.due);
   return {
     ...counts(finished),
-    resilientBehaviors: finished.reduce((total, { outcome }) => total + outcome.resilientBehaviors.length, 0),
-    failurePoints: finished.reduce((total, { outcome }) => total + outcome.failurePoints.length, 0),
+    resilientBehaviors: sumBy(finished, ({ outcome }) => outcome.resilientBehaviors.length),
+    failurePoints: sumBy(finished, ({ outcome }) => outcome.failurePoints.length),
     mttr: resultOf(mttr, repairOf(found)),
-    mtbf: resultOf(
-      mtbf,
-      betweenFailures(
-        sum((sample) => sample.observedMs),
-        found,
-      ),
-    ),
-    availability: resultOf(
-      availability,
-      shareOf(
-        sum((sample) => sample.served),
-        due,
-        'no operation fell due under faults',
-      ),
-    ),
+    mtbf: resultOf(mtbf, betweenFailures(total('observedMs'), found)),
+    availability: resultOf(availability, shareOf(total('served'), total('due'), 'no operation fell due under faults')),
   };
 }
 

@@ -1,3 +1,4 @@
+import { uniqBy } from 'es-toolkit/array';
 import { messageOf } from '../cluster/bounded.ts';
 import type { Environment } from '../cluster/environment.ts';
 import type { ResidueFinding } from '../cluster/residue.ts';
@@ -79,8 +80,7 @@ function withFindingsOf(other: Attempt, kept: Attempt): Attempt {
   const causes = [...detail.checks, ...other.outcome.detail.checks]
     .filter(({ verdict }) => verdict === 'fail')
     .flatMap(byCause);
-  const ids = causes.map((cause) => idOfCause(detail.id, cause));
-  const distinct = causes.filter((_, place) => ids.indexOf(ids[place]!) === place);
+  const distinct = uniqBy(causes, (cause) => idOfCause(detail.id, cause));
   const named = new Map([...detail.checks, ...distinct].map((check) => [check.name, check]));
   const checks = [...named].map(([name, check]) => joined(distinct.filter((one) => one.name === name))[0] ?? check);
   const whole = { ...detail, checks };

@@ -24,7 +24,7 @@ function meantBy(name: string, catalogue: readonly Experiment[]): readonly Exper
   );
   // `storage/full-disk` stands for that experiment on each service.
   if (found.length === 0) return catalogue.filter((one) => one.onlyIfNamed && one.name.startsWith(`${name}-`));
-  // A user's suite that is older than the built-in `storage` keeps that name to itself.
+  // A user's own suite named `storage` keeps that name to itself.
   const own = found.filter(({ onlyIfNamed }) => onlyIfNamed !== true);
   return own.length > 0 && !own.flatMap(needsOf).includes(FUSE_DISK) ? own : found;
 }

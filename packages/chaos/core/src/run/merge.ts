@@ -74,7 +74,6 @@ export function mergeResults(
     exitCode: exitCodeOf({
       verdicts: verdictsOf(finished),
       hasResidue: finished.some(({ result }) => result.residue.length > 0),
-      interruption: null,
       strict,
     }),
   };

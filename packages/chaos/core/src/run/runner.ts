@@ -1,52 +1,28 @@
-import type { Environment } from '../cluster/environment.ts';
 import { serviceNamedBy } from '../cluster/selection.ts';
 import { clusterNodesOf, reachedBy } from '../cluster/services.ts';
-import type { Target } from '../cluster/target.ts';
 import { toleranceOf } from '../cluster/tolerance.ts';
 import type { Experiment } from '../experiment/experiment.ts';
 import { fit } from '../experiment/fits.ts';
 import { Obstacle } from '../experiment/obstacle.ts';
 import type { Offer } from '../experiment/offer.ts';
 import { scheduleOf } from '../experiment/schedule.ts';
-import type { Probe } from '../experiment/stop-condition.ts';
 import { worstByService } from '../experiment/worst-by-service.ts';
-import type { Metric } from '../metrics/metric.ts';
-import type { Progress } from '../result/reporter.ts';
 import { forbidden } from '../safety/admission.ts';
 import { conditionsOf } from '../safety/conditions.ts';
 import { admitByService, BlastRadiusExceeded } from '../safety/gate.ts';
 import { takesTheLast } from '../safety/host-guard.ts';
-import { forProduction, type Production } from '../safety/production.ts';
+import { forProduction } from '../safety/production.ts';
 import { protectedNodesOf, unknownProtected } from '../safety/protected-nodes.ts';
-import { defaultSafetyRules, type SafetyRules } from '../safety/rules.ts';
+import { defaultSafetyRules } from '../safety/rules.ts';
 import type { ChaosTestConfig } from '../settings/settings.ts';
-import type { InjectorBounds } from './injection/injector.ts';
 import type { ExperimentRequest } from './phases/deploy.ts';
 import type { ExperimentPlace } from './place.ts';
 import { runExperiment } from './run-experiment.ts';
 import { type ExperimentOutcome, identity, unharmed } from './verdict/experiment-outcome.ts';
 
-export interface RunnerOptions {
-  readonly environment: Environment;
-  readonly target: Target;
-  readonly settings: ChaosTestConfig;
-  readonly seed: number;
-  readonly runId: string;
+export interface RunnerOptions extends Omit<ExperimentRequest, 'experiment' | 'place'> {
   /** What the other environments offer, to say where an experiment would run that does not run here. */
   readonly elsewhere?: readonly Offer[];
-  readonly bounds?: Partial<InjectorBounds>;
-  /** What the user demands of every run. Default: nothing beyond the settings. */
-  readonly rules?: SafetyRules;
-  readonly production?: Production | undefined;
-  /** Numbers of the user's own, by the names that stop conditions call them. */
-  readonly probes?: Readonly<Record<string, Probe>>;
-  /** Figures of the user's own, beside those that every run has. */
-  readonly metrics?: readonly Metric[];
-  /** Ends each experiment as soon as a check has failed for good: the others may have too little to judge then. */
-  readonly endsOnFailure?: boolean;
-  readonly signal?: AbortSignal;
-  readonly another?: ExperimentRequest['another'];
-  onProgress?(progress: Progress): void;
 }
 
 /** Runs one experiment through its phases: deploy, steady state, baseline, harm, heal, recovery, judgement. */

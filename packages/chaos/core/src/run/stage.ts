@@ -71,6 +71,8 @@ export interface Stage {
   readable: readonly ClusterNode[];
   readonly failovers: Failover[];
   recovery: RecoveryOutcome | null;
+  /** The name of the operation that the system did not serve again after a fault. */
+  unservedOperation?: string | undefined;
   liveness: Liveness | null;
   /** Writes were still coming right after their deadline. */
   hasBacklog?: true;

@@ -12,6 +12,7 @@ export interface Circumstances {
   readonly tally: Tally;
   readonly host: HostWatch;
   readonly harmMs: number;
+  /** By the names that conditions call them. */
   readonly probes?: Readonly<Record<string, Probe>>;
   readonly startMs: number;
   readonly nowMs: number;

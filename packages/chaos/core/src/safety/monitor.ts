@@ -1,10 +1,6 @@
 import { bounded, messageOf } from '../cluster/bounded.ts';
-import type { Cluster } from '../cluster/cluster.ts';
-import type { Experiment } from '../experiment/experiment.ts';
-import type { Probe, StopCondition } from '../experiment/stop-condition.ts';
-import type { Tally } from '../workloads/tally.ts';
-import type { HostWatch } from './host-watch.ts';
-import { violationOf } from './judge-stop-condition.ts';
+import type { StopCondition } from '../experiment/stop-condition.ts';
+import { type Circumstances, violationOf } from './judge-stop-condition.ts';
 
 /** A stop condition tripped, or could not be judged. */
 export class StoppedForSafety extends Error {
@@ -17,16 +13,8 @@ export class StoppedForSafety extends Error {
   }
 }
 
-export interface MonitorOptions {
-  readonly cluster: Cluster;
-  readonly experiment: Pick<Experiment, 'beyondTolerance'>;
+export interface MonitorOptions extends Omit<Circumstances, 'startMs' | 'nowMs'> {
   readonly conditions: readonly StopCondition[];
-  readonly tally: Tally;
-  readonly host: HostWatch;
-  readonly harmMs: number;
-  /** By the names that conditions call them. */
-  readonly probes?: Readonly<Record<string, Probe>>;
-  readonly pollMs?: number;
   onReading?(condition: StopCondition, holds: boolean): void;
   /** Called once, when a condition trips. */
   onStop(reason: StoppedForSafety): void;
@@ -35,6 +23,7 @@ export interface MonitorOptions {
 /** How long one condition may take to be judged. */
 export const JUDGED_WITHIN_MS = 5_000;
 const PROBED_EVERY_MS = 1_000;
+const POLL_MS = 200;
 
 /**
  * Watches the stop conditions while harm is on, until `signal`. One that cannot be judged stops the run too: it fails
@@ -70,7 +59,7 @@ async function watch(
   signal: AbortSignal,
 ): Promise<void> {
   const { clock } = options.cluster;
-  const everyMs = condition.stop === 'probe' ? (condition.everyMs ?? PROBED_EVERY_MS) : (options.pollMs ?? 200);
+  const everyMs = condition.stop === 'probe' ? (condition.everyMs ?? PROBED_EVERY_MS) : POLL_MS;
   const toleratedMs = 'forMs' in condition ? (condition.forMs ?? 0) : 0;
   let sinceMs: number | null = null;
 

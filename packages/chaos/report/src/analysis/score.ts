@@ -1,5 +1,5 @@
 import type { ChaosTestResults, ExperimentResult, MeasuredMetric } from '@qflow/core';
-import { detailsOf, headlineOf } from '../details.ts';
+import { detailsOf } from '../details.ts';
 
 const definition =
   'Mean over the experiments that were begun, from 0 to 100: nothing unless one passed; for a pass 50, and up to 50 more by the share of operations that were served under faults. Runs without faults and experiments that could not be run are left out.';
@@ -19,7 +19,7 @@ export function resilienceScore(result: ChaosTestResults): MeasuredMetric {
 
 function pointsOf(detail: ExperimentResult): number {
   if (detail.verdict !== 'pass') return 0;
-  return 50 + 50 * Math.min(1, Math.max(0, headlineOf(detail, 'availability')?.value ?? 0));
+  return 50 + 50 * Math.min(1, Math.max(0, detail.metrics.availability?.value ?? 0));
 }
 
 const isUnharmedPass = ({ verdict, faults }: ExperimentResult): boolean =>

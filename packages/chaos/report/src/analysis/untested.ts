@@ -1,4 +1,4 @@
-import type { ChaosTestResults } from '@qflow/core';
+import { type ChaosTestResults, groupBy } from '@qflow/core';
 import { detailsOf, partsLeftOut, verifiedFaults } from '../details.ts';
 import { areComparable, type RunRecord, recordOf } from '../history/record.ts';
 import { dateOf } from '../quantities.ts';
@@ -62,7 +62,7 @@ const undecided = (result: ChaosTestResults): readonly Entry[] => [
 ];
 
 const byReason = (entries: readonly Entry[]): readonly Gap[] =>
-  [...new Set(entries.map(([, reason]) => reason))].map((reason) => ({
+  [...groupBy(entries, ([, reason]) => reason)].map(([reason, own]) => ({
     reason,
-    subjects: entries.filter(([, own]) => own === reason).map(([subject]) => subject),
+    subjects: own.map(([subject]) => subject),
   }));

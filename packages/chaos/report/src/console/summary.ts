@@ -9,7 +9,6 @@ import { coverageLines } from '../cases/text.ts';
 import {
   behaviorsSeen,
   detailsOf,
-  headlineOf,
   headlinesIn,
   isOfApplication,
   outcomeOf,
@@ -52,14 +51,15 @@ export function summary(result: ChaosTestResults, options: SummaryOptions): stri
   const width = options.width ?? Number.POSITIVE_INFINITY;
   if (isOfEndpoints(result) && !options.isVerbose) return endpointSummary(result, { ...options, width });
   const lines: string[] = ['', ...table(result, options, width), ...patternsForConsole(result, width, bold)];
+  const section = (title: string, entries: readonly string[]): void => {
+    if (entries.length > 0) lines.push('', bold(title), ...entries.flatMap((entry) => paragraph(entry, width)));
+  };
 
   // Other systems have no statuses, and their suites too many faults for a screen.
   const responses = detailsOf(result)
     .filter(isOfApplication)
     .flatMap((detail) => responsesOf(detail).map(({ fault, text }) => `${detail.id}: ${fault}: ${text}`));
-  if (responses.length > 0) {
-    lines.push('', bold('Responses under faults'), ...responses.flatMap((line) => paragraph(line, width)));
-  }
+  section('Responses under faults', responses);
 
   for (const cases of options.isVerbose ? detailsOf(result).flatMap(caseTablesOf) : [])
     lines.push(
@@ -68,37 +68,24 @@ export function summary(result: ChaosTestResults, options: SummaryOptions): stri
       ...coverageLines(cases, width - indent.length).map((line) => indent + line),
     );
 
-  const behaviors = behaviorsSeen(result);
-  if (behaviors.length > 0) {
-    lines.push('', bold('Resilient behaviours'), ...behaviors.flatMap((each) => paragraph(seenBehavior(each), width)));
-  }
+  section('Resilient behaviours', behaviorsSeen(result).map(seenBehavior));
 
   const distributions = detailsOf(result).flatMap((detail) =>
     distributionsOf(detail).map(({ kind, text }) => `${detail.id}: ${kind}: ${text}`),
   );
-  if (distributions.length > 0) {
-    lines.push('', bold('Measured times'), ...distributions.flatMap((line) => paragraph(line, width)));
-  }
+  section('Measured times', distributions);
 
   const missing = partsLeftOut(result);
-  if (missing.length > 0) {
-    lines.push('', bold('Left out'));
-    const kinds = missing.filter(({ lacks }) => lacks !== undefined);
-    const joined = kinds.length > MOST_KINDS && !options.isVerbose ? kinds : [];
-    if (joined.length > 0)
-      lines.push(
-        ...paragraph(
-          `cases that cannot run here (--verbose says why): ${joined.map(({ what }) => what).join(', ')}`,
-          width,
-        ),
-      );
-    for (const { what, why, experiments } of missing.filter((one) => !joined.includes(one))) {
-      lines.push(...paragraph(`${what}: ${why} (${whereOf(experiments)})`, width));
-    }
-  }
-
-  const stale = staleAcceptances(result);
-  if (stale.length > 0) lines.push('', bold('Stale entries'), ...stale.flatMap((line) => paragraph(line, width)));
+  const kinds = missing.filter(({ lacks }) => lacks !== undefined);
+  const joined = kinds.length > MOST_KINDS && !options.isVerbose ? kinds : [];
+  const unrunnable = `cases that cannot run here (--verbose says why): ${joined.map(({ what }) => what).join(', ')}`;
+  section('Left out', [
+    ...(joined.length > 0 ? [unrunnable] : []),
+    ...missing
+      .filter((one) => !joined.includes(one))
+      .map(({ what, why, experiments }) => `${what}: ${why} (${whereOf(experiments)})`),
+  ]);
+  section('Stale entries', staleAcceptances(result));
 
   for (const detail of detailsOf(result)) {
     const hasFindings = detail.verdict === 'fail' && detail.checks.some(({ verdict }) => verdict === 'fail');
@@ -144,7 +131,7 @@ function table(result: ChaosTestResults, options: SummaryOptions, width: number)
   const rows = details.map((detail) => [
     detail.verdict,
     oneLine(detail.id),
-    ...headlines.map(({ metric }) => measured(headlineOf(detail, metric))),
+    ...headlines.map(({ metric }) => measured(detail.metrics[metric])),
     oneLine(detail.verdict === 'fail' && detail.cases ? caseCounts(detail.cases) : outcomeOf(detail)),
   ]);
 
@@ -193,24 +180,19 @@ function fitEnd(text: string, width: number): string {
 /** The part of a verdict that no finding explains: an abort, a leftover, or the missing evidence. */
 function notPassed(detail: ExperimentResult, options: SummaryOptions, width: number): readonly string[] {
   const paint = paintOf(options.colors)(detail.verdict);
-  const lines = wrap(`${detail.verdict}: ${detail.id}`, width).map(paint);
-  lines.push(...reuseLines(detail).flatMap((line) => paragraph(line, width)));
-  if (detail.verdict === 'fail') {
-    for (const { what, remedy } of detail.residue) lines.push(...paragraph(`left behind: ${what} (${remedy})`, width));
-    if (detail.residue.length === 0) lines.push(...paragraph(readable(detail.reason), width));
-  } else if (detail.verdict === 'aborted') {
-    lines.push(...storyLines(detail).flatMap((line) => paragraph(line, width)));
-  } else {
-    lines.push(...paragraph(readable(detail.reason), width));
-    const open = detail.checks.filter(
-      ({ verdict, name, reason }) => verdict !== 'pass' && detail.reason !== `${name}: ${reason}`,
-    );
-    for (const { name, reason = 'no reason was given' } of open)
-      lines.push(...paragraph(`${name}: ${readable(reason)}`, width));
-    for (const { what, remedy } of detail.residue) lines.push(...paragraph(`left behind: ${what} (${remedy})`, width));
-  }
-  if (detail.verdict !== 'not-runnable') lines.push(...paragraph(`again: ${detail.replay}`, width));
-  return lines;
+  const left = detail.residue.map(({ what, remedy }) => `left behind: ${what} (${remedy})`);
+  const open = detail.checks
+    .filter(({ verdict, name, reason }) => verdict !== 'pass' && detail.reason !== `${name}: ${reason}`)
+    .map(({ name, reason = 'no reason was given' }) => `${name}: ${readable(reason)}`);
+  const lines = [...reuseLines(detail)];
+  if (detail.verdict === 'aborted') lines.push(...storyLines(detail));
+  else if (detail.verdict === 'fail') lines.push(...(left.length > 0 ? left : [readable(detail.reason)]));
+  else lines.push(readable(detail.reason), ...open, ...left);
+  if (detail.verdict !== 'not-runnable') lines.push(`again: ${detail.replay}`);
+  return [
+    ...wrap(`${detail.verdict}: ${detail.id}`, width).map(paint),
+    ...lines.flatMap((line) => paragraph(line, width)),
+  ];
 }
 
 /** The tiles of the page, and the objectives that the file sets. */

@@ -1,5 +1,5 @@
 import { partialLineOf } from '../cases/overview.ts';
-import { detailsOf, failurePointsOf, headlineOf, headlines, resilientBehaviorsOf } from '../details.ts';
+import { detailsOf, failurePointsOf, headlines, resilientBehaviorsOf } from '../details.ts';
 import { withoutControls } from '../markup.ts';
 import { remarksOf } from '../remarks.ts';
 import type { ReportFormat } from './format.ts';
@@ -28,7 +28,7 @@ export const csv: ReportFormat = {
           detail.seed,
           detail.durationMs,
           ...headlines.flatMap(({ metric }) => {
-            const found = headlineOf(detail, metric);
+            const found = detail.metrics[metric];
             return [found?.value ?? '', found?.unit ?? ''];
           }),
           ...['warning', 'accepted'].map((wanted) =>

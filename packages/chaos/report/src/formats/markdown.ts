@@ -15,7 +15,6 @@ import { pictureOf } from '../cases/text.ts';
 import {
   behaviorsSeen,
   detailsOf,
-  headlineOf,
   headlinesIn,
   isOfApplication,
   outcomeOf,
@@ -78,7 +77,7 @@ function page(result: ChaosTestResults): string {
     `| --- | --- | ${'---: | '.repeat(headlines.length)}--- |`,
     ...details.map(
       (detail) =>
-        `| ${signs[detail.verdict]} ${detail.verdict} | ${text(detail.id)} | ${headlines.map(({ metric }) => `${text(measured(headlineOf(detail, metric)))} | `).join('')}${text(resultOf(detail))} |`,
+        `| ${signs[detail.verdict]} ${detail.verdict} | ${text(detail.id)} | ${headlines.map(({ metric }) => `${text(measured(detail.metrics[metric]))} | `).join('')}${text(resultOf(detail))} |`,
     ),
     '',
     ...patternsForMarkdown(result, text),

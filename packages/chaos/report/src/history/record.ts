@@ -2,7 +2,7 @@ import { type ChaosTestResults, verdictSchema } from '@qflow/core';
 import * as z from 'zod';
 import { keyMetrics, readingSchema } from '../analysis/key-metrics.ts';
 import { endpointVerdicts } from '../cases/endpoints.ts';
-import { detailsOf, headlineOf, headlines } from '../details.ts';
+import { detailsOf, headlines } from '../details.ts';
 
 /** What later runs know of a run: small, so that a thousand of them are read at once. Fields may be added, none is taken away. */
 export const recordSchema = z.object({
@@ -54,7 +54,7 @@ export const recordOf = (result: ChaosTestResults): RunRecord => {
       ...(detail.isCausedBySystem ? { isCausedBySystem: true as const } : {}),
       seed: detail.seed,
       ...(detail.endpoints && { endpoints: endpointVerdicts(detail) }),
-      figures: Object.fromEntries(headlines.map(({ metric }) => [metric, headlineOf(detail, metric)?.value ?? null])),
+      figures: Object.fromEntries(headlines.map(({ metric }) => [metric, detail.metrics[metric]?.value ?? null])),
     })),
   };
 };

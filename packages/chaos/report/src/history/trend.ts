@@ -1,5 +1,5 @@
 import type { ChaosVerdict } from '@qflow/core';
-import { median } from 'es-toolkit/math';
+import { mean, median } from 'es-toolkit/math';
 import { headlines } from '../details.ts';
 import { holm, rankSumTest } from './rank-tests.ts';
 import { areComparable, type RunRecord } from './record.ts';
@@ -91,7 +91,7 @@ function changesIn(outcomes: readonly Outcome[]): readonly Change[] {
       before.map((value) => sign * value),
       later.map((value) => sign * value),
     );
-    const typical = what === 'failures' ? meanOf : median;
+    const typical = what === 'failures' ? mean : median;
     return [{ what, before: typical(before), later: typical(later), probability }];
   });
 }
@@ -113,5 +113,3 @@ function flakinessOf(outcomes: readonly Outcome[]): ExperimentTrend['flaky'] {
 }
 
 const buildOf = ({ version, target }: RunRecord): string => JSON.stringify([version, target.version, target.digest]);
-
-const meanOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length;

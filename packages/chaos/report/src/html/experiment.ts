@@ -1,6 +1,6 @@
 import type { CheckResult, ExperimentResult, FaultRecord } from '@qflow/core';
 import { recommendationsOf } from '../analysis/recommendations.ts';
-import { hasBroken, headlineOf, type headlinesIn, outcomeOf } from '../details.ts';
+import { hasBroken, type headlinesIn, outcomeOf } from '../details.ts';
 import { distributionsOf } from '../distributions.ts';
 import { type ExperimentTrend, trendParameters } from '../history/trend.ts';
 import { type Markup, markup } from '../markup.ts';
@@ -39,7 +39,7 @@ export function experiment(
   const { verdict } = detail;
   const { breaches, ...story } = storyOf(detail);
   const figures = headlines.map(
-    ({ metric, title }) => markup`<span class="number" title="${title}">${measured(headlineOf(detail, metric))}</span>`,
+    ({ metric, title }) => markup`<span class="number" title="${title}">${measured(detail.metrics[metric])}</span>`,
   );
 
   return markup`

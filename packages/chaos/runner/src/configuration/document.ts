@@ -3,7 +3,7 @@ import { Misuse } from '@qflow/core';
 import { type Document, isMap, isScalar, LineCounter, parseDocument, type YAMLParseError } from 'yaml';
 import { withTextAsTyped } from './as-typed.ts';
 import { marksIn } from './from-init.ts';
-import { readText } from './read-text.ts';
+import { readNamedFile } from './read-text.ts';
 
 /** Names and places in lists, from the whole file inwards. */
 export type Path = readonly (string | number)[];
@@ -27,7 +27,10 @@ export function openConfiguration(file: string, workingDirectory: string, label 
 
   const lines = new LineCounter();
   // The parser knows no lone CR, and would take such a file for one long comment.
-  const text = textOf(file, workingDirectory, label).replace(/\r(?!\n)/g, '\n');
+  const text = readNamedFile(file, workingDirectory, (why) => new Misuse(label, `${label} ${file}: ${why}`)).replace(
+    /\r(?!\n)/g,
+    '\n',
+  );
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, merge: true });
   const place = (offset: number): string => {
     const { line, col } = lines.linePos(offset);
@@ -67,17 +70,6 @@ function toValue(document: Document.Parsed, file: string, text: string): unknown
     return withTextAsTyped(document, text) ?? {};
   } catch (thrown) {
     throw new Misuse(file, `${file}: ${thrown instanceof Error ? thrown.message : String(thrown)}`);
-  }
-}
-
-function textOf(file: string, workingDirectory: string, label: string): string {
-  try {
-    return readText(file, workingDirectory);
-  } catch (thrown) {
-    if (thrown instanceof Misuse) throw thrown;
-    const { code } = thrown as NodeJS.ErrnoException;
-    const why = { ENOENT: 'there is no such file', EACCES: 'no permission to read it', EISDIR: 'it is a directory' };
-    throw new Misuse(label, `${label} ${file}: ${why[code as keyof typeof why] ?? String(thrown)}`);
   }
 }
 

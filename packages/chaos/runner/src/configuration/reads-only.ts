@@ -1,6 +1,6 @@
+import { omit } from 'es-toolkit/object';
 import type { Path } from './document.ts';
-
-type Fields = Readonly<Record<string, unknown>>;
+import type { Fields } from './fields.ts';
 
 /** Keys that only have a meaning where the run writes. */
 const ofWrites = { target: ['write', 'cas', 'mismatch'], promises: ['becomes', 'once'] };
@@ -9,14 +9,11 @@ const commands = ['before', 'invariant'];
 
 const isFields = (value: unknown): value is Fields => typeof value === 'object' && value !== null;
 
-const omit = (fields: Fields, keys: readonly string[]): Fields =>
-  Object.fromEntries(Object.entries(fields).filter(([key]) => !keys.includes(key)));
-
 /** A target's description without its write requests, and without the promises about them. */
 export function withoutWrites(description: Fields): Fields {
-  const target = omit(description, ofWrites.target);
+  const target: Fields = omit(description, ofWrites.target);
   if (!isFields(target.promises)) return target;
-  const promises = omit(target.promises, ofWrites.promises);
+  const promises: Fields = omit(target.promises, ofWrites.promises);
   if (!isFields(promises.without)) return { ...target, promises };
   const read = Object.entries(promises.without).filter(([, requests]) => [requests].flat().includes('read'));
   return {

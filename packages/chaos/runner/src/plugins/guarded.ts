@@ -1,11 +1,12 @@
 import { runInNewContext } from 'node:vm';
-import { type Environment, Misuse, type Plugin, type Reporter, type System, type Target } from '@qflow/core';
+import { type Environment, Misuse, messageOf, type Plugin, type Reporter, type System, type Target } from '@qflow/core';
+import { mapValues } from 'es-toolkit/object';
 import { PLUGIN_TIMEOUT_MS, withTimeout } from './timeout.ts';
 
 type Warn = (line: string) => void;
 
 const late = `it did not finish within ${PLUGIN_TIMEOUT_MS / 1_000} s`;
-const causeOf = (thrown: unknown) => (thrown instanceof Error ? thrown.message : String(thrown)).split('\n')[0];
+const causeOf = (thrown: unknown) => messageOf(thrown).split('\n')[0];
 
 /** A user's plugin, made safe to run: its hooks cannot hang or break a run, and its targets get the trial of every system. */
 export function guarded(plugin: Plugin, warn: Warn = (line) => void process.stderr.write(`${line}\n`)): Plugin {
@@ -27,9 +28,6 @@ const bounded =
   <Part>(make: (options: never) => Part, wrap: (part: Part) => Part) =>
   (options?: unknown): Part =>
     wrap(runInNewContext('make(options)', { make, options }, { timeout: PLUGIN_TIMEOUT_MS }));
-
-const mapValues = <From, To>(all: Readonly<Record<string, From>>, change: (value: From) => To): Record<string, To> =>
-  Object.fromEntries(Object.entries(all).map(([key, value]) => [key, change(value)]));
 
 /** `unfit` runs before an experiment, where no other bound applies. */
 function withBoundedProbe(environment: Environment, plugin: string): Environment {

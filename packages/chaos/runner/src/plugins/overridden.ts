@@ -1,4 +1,5 @@
 import { type Plugin, Registry } from '@qflow/core';
+import { omit } from 'es-toolkit/object';
 
 /** The name of the plugin that holds the experiments which a program passes as values. */
 export const CALLER = 'options';
@@ -11,11 +12,8 @@ export function overridden({ plugins }: Registry, override: Override): Registry 
   const others = plugins.map((plugin) => ({
     ...plugin,
     experiments: (plugin.experiments ?? []).filter(({ name }) => !replaced.has(name)),
-    targets: without(plugin.targets, override.targets),
-    environments: without(plugin.environments, override.environments),
+    targets: omit(plugin.targets ?? {}, Object.keys(override.targets ?? {})),
+    environments: omit(plugin.environments ?? {}, Object.keys(override.environments ?? {})),
   }));
   return new Registry([...others, override]);
 }
-
-const without = <Part>(parts: Readonly<Record<string, Part>> = {}, replaced: object = {}) =>
-  Object.fromEntries(Object.entries(parts).filter(([name]) => !Object.hasOwn(replaced, name)));

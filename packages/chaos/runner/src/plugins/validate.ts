@@ -1,8 +1,8 @@
 import { experiment, type Plugin } from '@qflow/core';
+import { isFunction } from 'es-toolkit/predicate';
 import * as z from 'zod';
 import { suggestion } from '../terminal/nearest.ts';
 
-const isFunction = (value: unknown): boolean => typeof value === 'function';
 const method = z.custom(isFunction, 'must be a function');
 const text = z.string('must be a text').min(1, 'must not be empty');
 const kind = z.custom(

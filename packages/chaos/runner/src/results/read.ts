@@ -2,6 +2,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ChaosTestResults, resultSchema } from '@qflow/core';
 import { type RunRecord, recordOf, recordSchema } from '@qflow/report';
+import { sortBy } from 'es-toolkit/array';
 
 /** More than any test of the history looks at. */
 export const runsCompared = 60;
@@ -41,25 +42,21 @@ export function readHistory(root: string, most = Number.POSITIVE_INFINITY): RunH
       return found ?? [];
     });
   const runs = own ?? others();
-  return { runs: [...runs].sort((one, other) => compare(one.record.startedAt, other.record.startedAt)), strange };
+  return { runs: sortBy(runs, [({ record }) => record.startedAt]), strange };
 }
 
 /** The records in the directory of one run, oldest first. */
-export const recordsIn = (directory: string): readonly RunRecord[] =>
-  (runsIn(directory, []) ?? [])
-    .map(({ record }) => record)
-    .sort((one, other) => compare(one.startedAt, other.startedAt));
+export function recordsIn(directory: string): readonly RunRecord[] {
+  const records = (runsIn(directory, []) ?? []).map(({ record }) => record);
+  return sortBy(records, ['startedAt']);
+}
 
 function newest(root: string, names: readonly string[], most: number): readonly string[] {
   if (names.length <= most) return names;
   const changed = names.map((name) => ({ name, atMs: statSync(join(root, name)).mtimeMs }));
-  return changed
-    .sort((one, other) => other.atMs - one.atMs)
-    .slice(0, most)
-    .map(({ name }) => name);
+  const latest = sortBy(changed, [({ atMs }) => -atMs]).slice(0, most);
+  return latest.map(({ name }) => name);
 }
-
-const compare = (one: string, other: string): number => (one < other ? -1 : one > other ? 1 : 0);
 
 /** Those whose directory this is, or was; null where it is no run's. A range of seeds has records of its own kind. */
 function runsIn(directory: string, strange: Strange[]): readonly KeptRun[] | null {

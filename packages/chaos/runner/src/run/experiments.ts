@@ -3,13 +3,12 @@ import {
   type CaseRun,
   type ChaosTestResults,
   ChaosTestSuite,
-  categoriesOf,
   type Experiment,
   type ExperimentResult,
   printRunFile,
   type RawFigures,
 } from '@qflow/core';
-import { duration, type ReportFile, recordOf } from '@qflow/report';
+import { detailsOf, duration, type ReportFile, recordOf } from '@qflow/report';
 import { applicationOf } from '@qflow/systems';
 import { noteOnUpgrade } from '../baseline/migrate.ts';
 import { updateBaseline } from '../baseline/update.ts';
@@ -165,9 +164,6 @@ function writtenDown(
     return unwritten(thrown, result.exitCode, io);
   }
 }
-
-const detailsOf = (result: ChaosTestResults): readonly ExperimentResult[] =>
-  categoriesOf(result).flatMap(({ details }) => details);
 
 /** All that decides each run, for `qflow-chaos replay`. */
 function writeRunFiles(results: readonly ExperimentResult[], request: RunRequest, directory: RunDirectory): void {

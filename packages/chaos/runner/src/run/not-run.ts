@@ -1,4 +1,4 @@
-import type { Obstacle } from '@qflow/core';
+import { groupsOf, type Obstacle } from '@qflow/core';
 
 export const obstacleWords: Readonly<Record<Obstacle['kind'], string>> = {
   target: 'not applicable to this target',
@@ -12,11 +12,8 @@ export const obstacleWords: Readonly<Record<Obstacle['kind'], string>> = {
 /** The last line of a run: how many experiments did not run, and why. Null if all did. */
 export function notRunLine(kinds: readonly Obstacle['kind'][], total: number): string | null {
   if (kinds.length === 0) return null;
-  const counts = new Map<string, number>();
-  for (const kind of kinds) {
-    const cause = obstacleWords[kind];
-    counts.set(cause, (counts.get(cause) ?? 0) + 1);
-  }
-  const why = [...counts].sort(([, one], [, other]) => other - one).map(([cause, count]) => `${count} ${cause}`);
+  const why = groupsOf(kinds, (kind) => kind)
+    .sort((one, other) => other.length - one.length)
+    .map((same) => `${same.length} ${obstacleWords[same[0]]}`);
   return `${kinds.length} of ${total} did not run: ${why.join(', ')}. --dry-run --details gives each reason.`;
 }

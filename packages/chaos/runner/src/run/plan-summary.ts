@@ -4,9 +4,11 @@ import {
   describeFault,
   describeStop,
   type Experiment,
+  groupBy,
   type Obstacle,
   type StopCondition,
   scheduleOf,
+  suiteOf,
   toleranceOf,
   worstByService,
 } from '@qflow/core';
@@ -64,13 +66,13 @@ function oneByOne(experiments: readonly Experiment[], request: RunRequest): read
 }
 
 function bySuite(experiments: readonly Experiment[]): readonly string[] {
-  const names = experiments.map(({ name }) => name.split('/'));
+  const suites = groupBy(experiments, suiteOf);
   const faults = experiments.flatMap(({ timeline }) => timeline.map(({ fault }) => fault.name));
   return [
-    ...uniq(names.map(([suite]) => suite)).flatMap((suite) =>
+    ...[...suites].flatMap(([suite, own]) =>
       listed(
         `${suite}/`,
-        names.filter(([one]) => one === suite).map((parts) => parts.slice(1).join('/')),
+        own.map(({ name }) => name.slice(suite.length + 1)),
       ),
     ),
     ...listed('faults', uniq(faults)),
@@ -85,10 +87,9 @@ function notRunnable(planned: readonly Planned[]): readonly string[] {
     return blocked.map(({ name, obstacle }) => `${name} — not runnable: ${obstacle.reason}`);
   const groupOf = ({ kind, elsewhere }: Obstacle): string =>
     elsewhere.length === 0 ? obstacleWords[kind] : `possible with --env ${elsewhere.join(' or ')}`;
-  const lines = uniq(blocked.map(({ obstacle }) => groupOf(obstacle))).map((group) => {
-    const members = blocked.filter(({ obstacle }) => groupOf(obstacle) === group);
+  const lines = [...groupBy(blocked, ({ obstacle }) => groupOf(obstacle))].map(([group, members]) => {
     const reasons = uniq(members.map(({ obstacle }) => obstacle.reason));
-    return `${members.length} ${group}, such as ${members[0]!.name}${reasons.length === 1 ? `: ${reasons[0]}` : ''}`;
+    return `${members.length} ${group}, such as ${members[0].name}${reasons.length === 1 ? `: ${reasons[0]}` : ''}`;
   });
   return ['', ...labelled('not runnable', lines)];
 }

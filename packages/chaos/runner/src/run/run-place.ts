@@ -22,7 +22,7 @@ export function runPlace({ directory, hasProcesses, runId, maskLog }: RunPlaceOp
       const folder = directory.experiment(experiment);
       const history = lines(join(folder, 'history.jsonl'));
       const journal = hasProcesses
-        ? await syncedJournal(join(folder, 'undo.jsonl'))
+        ? await openUndoJournal(join(folder, 'undo.jsonl'))
         : plainJournal(join(folder, 'undo.jsonl'));
       const deployment = join(folder, 'deployment');
       const commands = hostCommands({ runId, directory: folder, maskLog });
@@ -84,10 +84,6 @@ function lines(path: string): Lines {
 interface FileJournal extends Journal {
   readonly path: string;
   close(): Promise<void>;
-}
-
-async function syncedJournal(path: string): Promise<FileJournal> {
-  return openUndoJournal(path);
 }
 
 /** Simulated harm dies with this process: its journal is a record, and waiting for the disk would only cost time. */

@@ -259,7 +259,7 @@ function exitCodeAfter(
 ): number {
   const { io } = run;
   if (aborted && reason instanceof Interrupted) {
-    return exitCodeOf({ verdicts: [], hasResidue: false, interruption: reason.signal, strict: false });
+    return exitCodeOf({ verdicts: [], interruption: reason.signal });
   }
   const stop = reservation?.signal.reason ?? thrown;
   if (stop instanceof Halted) {

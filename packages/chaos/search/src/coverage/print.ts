@@ -1,5 +1,5 @@
-import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { shownPath } from '@qflow/runner/results';
 import type { Lines } from './lines.ts';
 
 const usually = { files: 40, spans: 10 };
@@ -35,8 +35,7 @@ const share = (part: number, whole: number): string => `${Math.round((part / who
 
 function shownName(source: string, workingDirectory: string): string {
   const path = source.startsWith('file:') ? fileURLToPath(source) : source;
-  const shorter = relative(workingDirectory, path);
-  return shorter.startsWith('..') ? path : shorter;
+  return shownPath(path, workingDirectory);
 }
 
 /** `12–30, 45`: lines without code between two that never ran join them. */

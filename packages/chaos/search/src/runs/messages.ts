@@ -1,7 +1,4 @@
-import type { RunOrder, RunReport } from '@qflow/runner';
-
-/** From the command to a thread that runs: one at a time. */
-export type ToThread = RunOrder;
+import type { RunReport } from '@qflow/runner';
 
 /** Back from it: what came of the order, or why it cannot be had. */
 export type FromThread =

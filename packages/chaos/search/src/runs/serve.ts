@@ -1,8 +1,8 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { Misuse, TERMINATES } from '@qflow/core';
-import { catalogues, oneRun, type RunReport, type Sources, withPlugins } from '@qflow/runner';
+import { catalogues, oneRun, type RunOrder, type RunReport, type Sources, withPlugins } from '@qflow/runner';
 import { type CodeCounter, countCode } from '../coverage/counter.ts';
-import type { FromThread, ToThread } from './messages.ts';
+import type { FromThread } from './messages.ts';
 import { withModule } from './with-module.ts';
 
 /** A thread's whole life: takes an order, runs it, answers, takes the next. Ended from outside. */
@@ -14,7 +14,7 @@ export async function serve(): Promise<void> {
   const answer = (message: FromThread): void => port.postMessage(message);
 
   let counter: CodeCounter | null = null;
-  const run = async (order: ToThread): Promise<RunReport> => {
+  const run = async (order: RunOrder): Promise<RunReport> => {
     if (order.watched !== 'code') return oneRun(order, known);
     if (counter === null) {
       counter = await countCode();
@@ -26,7 +26,7 @@ export async function serve(): Promise<void> {
     return { ...(await oneRun(order, known)), code: await counter() };
   };
 
-  port.on('message', (order: ToThread) => {
+  port.on('message', (order: RunOrder) => {
     run(order).then(
       (report) => answer({ report }),
       (thrown) => {

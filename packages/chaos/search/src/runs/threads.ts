@@ -19,6 +19,8 @@ interface Turn {
   readonly order: RunOrder;
   resolve(report: RunReport): void;
   reject(thrown: unknown): void;
+  /** Ends a run that takes too long. */
+  late?: NodeJS.Timeout;
 }
 
 /**
@@ -41,22 +43,11 @@ export function runsInThreads(program: URL, width: number, sources: Sources): Ru
   }
 
   function begin(worker: Worker, turn: Turn): void {
-    const late = setTimeout(() => {
+    turn.late = setTimeout(() => {
       lost(worker, `it took longer than ${LONGEST_RUN_MS / 1_000} s`);
       void worker.terminate();
     }, LONGEST_RUN_MS);
-    const over = (): void => clearTimeout(late);
-    all.set(worker, {
-      order: turn.order,
-      resolve: (report) => {
-        over();
-        turn.resolve(report);
-      },
-      reject: (thrown) => {
-        over();
-        turn.reject(thrown);
-      },
-    });
+    all.set(worker, turn);
     worker.postMessage(turn.order);
   }
 
@@ -65,6 +56,7 @@ export function runsInThreads(program: URL, width: number, sources: Sources): Ru
     all.set(worker, null);
     worker.on('message', (message: FromThread) => {
       const turn = all.get(worker);
+      clearTimeout(turn?.late);
       all.set(worker, null);
       if ('report' in message) turn?.resolve(message.report);
       else turn?.reject(new Misuse(message.refused.where, message.refused.why));
@@ -80,6 +72,7 @@ export function runsInThreads(program: URL, width: number, sources: Sources): Ru
 
   function lost(worker: Worker, why: string): void {
     const turn = all.get(worker);
+    clearTimeout(turn?.late);
     all.delete(worker);
     const place = idle.indexOf(worker);
     if (place >= 0) idle.splice(place, 1);

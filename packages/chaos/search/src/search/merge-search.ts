@@ -3,6 +3,7 @@ import { exitCodeOf } from '@qflow/core';
 import type { FoundShard, SearchPart } from '@qflow/runner';
 import { searchFile } from '@qflow/runner/results';
 import { shellWord } from '@qflow/runner/terminal';
+import { countBy } from 'es-toolkit/array';
 import { verdictsOf } from '../loop/summary.ts';
 
 /** Joins the shards of a search or a range on a real system. Findings of one check in one experiment become one. */
@@ -28,8 +29,7 @@ export function mergeSearch(shards: readonly FoundShard<SearchPart>[], gaps: rea
     }
   }
   const runs = shards.flatMap(({ index, part }) => part.document.runs.map((run) => ({ ...run, shard: index })));
-  const verdicts: Record<string, number> = {};
-  for (const { verdict } of runs) verdicts[verdict] = (verdicts[verdict] ?? 0) + 1;
+  const verdicts = countBy(runs, ({ verdict }) => verdict);
 
   // Each shard has decided whether its inconclusive runs count.
   const codes = shards.map(({ part }) => part.document.exitCode);
@@ -37,8 +37,6 @@ export function mergeSearch(shards: readonly FoundShard<SearchPart>[], gaps: rea
   const exitCode = exitCodeOf({
     verdicts: [codes.includes(4) ? 'aborted' : 'fail' in verdicts ? 'fail' : isOpen ? 'inconclusive' : 'pass'],
     hasResidue: shards.some(({ part }) => part.hasResidue),
-    interruption: null,
-    strict: false,
   });
   const own = { verdicts, faults: Object.fromEntries(faults), findings: [...findings.values()], runs, exitCode };
   files.push({

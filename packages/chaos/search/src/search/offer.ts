@@ -10,6 +10,7 @@ import {
 import { createRandom } from '@qflow/environments';
 import type { Victims } from '@qflow/runner';
 import { isListed, type Scope } from '@qflow/runner';
+import { uniqBy } from 'es-toolkit/array';
 
 /** A fault with its victims. */
 export interface Action {
@@ -62,9 +63,7 @@ function generatedBy({ name, generators = {} }: Plugin): readonly FaultData[] {
   );
 }
 
-const distinct = <Value>(values: readonly Value[]): Value[] => [
-  ...new Map(values.map((value) => [JSON.stringify(value), value])).values(),
-];
+const distinct = <Value>(values: readonly Value[]): Value[] => uniqBy(values, (value) => JSON.stringify(value));
 
 /** The ways in which a kind of fault may hit this topology. The run's guards still have to admit each. */
 export function actionsOf(kind: string, usage: SearchUsage, services: readonly Service[], base: Experiment): Action[] {

@@ -1,8 +1,9 @@
 import { basename, join } from 'node:path';
-import { type ChaosVerdict, exitCodeOf } from '@qflow/core';
+import { type ChaosVerdict, exitCodeOf, groupBy } from '@qflow/core';
 import type { ReportFile } from '@qflow/report';
 import type { FoundShard, SeedsPart } from '@qflow/runner';
 import { shellWord } from '@qflow/runner/terminal';
+import { sum } from 'es-toolkit/math';
 import { printed, printedRegressions } from './print.ts';
 import { commonestFirst, worstFirst } from './tally.ts';
 
@@ -31,7 +32,6 @@ export function mergeSeeds(shards: readonly Shard[], incomplete: readonly string
       ...(regressions ?? []).map(() => 'fail'),
     ] as ChaosVerdict[],
     hasResidue: shards.some(({ part }) => part.hasResidue),
-    interruption: null,
     strict: shards[0]!.run.strict,
   });
   // The fingerprint of a range is the XOR over its runs.
@@ -62,8 +62,6 @@ export function mergeSeeds(shards: readonly Shard[], incomplete: readonly string
   };
 }
 
-const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
-
 function addedUp(records: readonly Readonly<Record<string, number>>[]): ReadonlyMap<string, number> {
   const totals = new Map<string, number>();
   for (const [name, count] of records.flatMap(Object.entries)) totals.set(name, (totals.get(name) ?? 0) + count);
@@ -91,11 +89,7 @@ function groupsOf(shard: Shard, out: string): readonly Group[] {
 
 /** One group for each cause, with its smallest seed. */
 function joined(groups: readonly Group[]): readonly Group[] {
-  const byCause = new Map<string, Group>();
-  for (const group of groups.toSorted((one, other) => one.firstSeed - other.firstSeed)) {
-    const key = `${group.experiment} ${group.verdict} ${group.cause}`;
-    const known = byCause.get(key);
-    byCause.set(key, known ? { ...known, count: known.count + group.count } : group);
-  }
-  return worstFirst([...byCause.values()]);
+  const inOrder = groups.toSorted((one, other) => one.firstSeed - other.firstSeed);
+  const byCause = groupBy(inOrder, ({ experiment, verdict, cause }) => `${experiment} ${verdict} ${cause}`);
+  return worstFirst([...byCause.values()].map((same) => ({ ...same[0], count: sum(same.map(({ count }) => count)) })));
 }

@@ -1,3 +1,4 @@
+import { groupBy } from '@qflow/core';
 import type { RunReport } from '@qflow/runner';
 import { verdictsOf } from '../loop/summary.ts';
 import type { Regression } from './regressions.ts';
@@ -70,11 +71,7 @@ export function printedRegressions(
         `${lost.file.experiment}, seed ${lost.file.seed}: ${lost.file.outcome.reason}\n`;
   const compared = runs - uncompared.length;
   if (regressions.length === 0) return `${open}\nNothing got worse than with the other build in ${compared} runs.\n`;
-  const alike = new Map<string, Regression[]>();
-  for (const one of regressions) {
-    const key = `${one.experiment}: ${one.what}`;
-    alike.set(key, [...(alike.get(key) ?? []), one]);
-  }
+  const alike = groupBy(regressions, ({ experiment, what }) => `${experiment}: ${what}`);
   const lines = [...alike].flatMap(([key, group]) => {
     const first = group.reduce((least, one) => (one.seed < least.seed ? one : least));
     return [

@@ -1,4 +1,4 @@
-import { type Candidate, Corpus, type KeptWorld, Search } from '@qflow/core';
+import { type Candidate, Corpus, counted, type KeptWorld, Search } from '@qflow/core';
 import { createRandom } from '@qflow/environments';
 import type { Program, RunOrder, RunRequest } from '@qflow/runner';
 import { dealt, nameOf } from '@qflow/runner';
@@ -66,8 +66,6 @@ export async function searchedWorlds(request: RunRequest, program: Program, work
   };
 }
 
-const worldsOf = (count: number): string => `${count} ${count === 1 ? 'scenario' : 'scenarios'}`;
-
 function keptIn(file: string, first: readonly KeptWorld[], workingDirectory: string) {
   // A place that refuses the file says so before the search, and not after it.
   writeCorpus(file, first, workingDirectory);
@@ -84,7 +82,7 @@ function keptIn(file: string, first: readonly KeptWorld[], workingDirectory: str
         // The verdicts are worth more than the corpus.
         return (thrown as Error).message;
       }
-      return `Corpus: ${file} (${worldsOf(worlds.length)}, ${fresh.length} new)`;
+      return `Corpus: ${file} (${counted(worlds.length, 'scenario')}, ${fresh.length} new)`;
     },
   };
 }

@@ -17,15 +17,16 @@ export interface Group {
 
 /** The summary of simulated runs, with their fingerprint, marks and faults. */
 export class Tally extends Summary<RunReport> {
-  readonly #marks: Map<string, number>;
+  /** Every mark of the catalogue, with how many runs reached it. */
+  readonly marks: Map<string, number>;
   readonly #suffered = new Map<string, number>();
   readonly #digest = Buffer.alloc(32);
-  #virtualMs = 0;
-  #hasResidue = false;
+  virtualMs = 0;
+  hasResidue = false;
 
   constructor(marks: readonly Mark[] = []) {
     super(endingOf);
-    this.#marks = new Map(marks.map(({ name }) => [name, 0]));
+    this.marks = new Map(marks.map(({ name }) => [name, 0]));
   }
 
   override add(report: RunReport): void {
@@ -35,28 +36,15 @@ export class Tally extends Summary<RunReport> {
     const digest = createHash('sha256').update(`${experiment} ${seed} ${verdict} ${fingerprint}`).digest();
     // Whatever the order in which runs end.
     for (const [place, byte] of digest.entries()) this.#digest[place]! ^= byte;
-    this.#virtualMs += report.virtualMs;
-    this.#hasResidue ||= report.hasResidue;
-    for (const mark of report.marks) this.#marks.set(mark, (this.#marks.get(mark) ?? 0) + 1);
+    this.virtualMs += report.virtualMs;
+    this.hasResidue ||= report.hasResidue;
+    for (const mark of report.marks) this.marks.set(mark, (this.marks.get(mark) ?? 0) + 1);
     for (const harm of sufferedIn(report)) this.#suffered.set(harm, (this.#suffered.get(harm) ?? 0) + 1);
   }
 
   /** Stands for the fingerprints and verdicts of all runs: the same range gives the same, however it is spread over cores. */
   get fingerprint(): string {
     return this.#digest.toString('hex').slice(0, 16);
-  }
-
-  get virtualMs(): number {
-    return this.#virtualMs;
-  }
-
-  get hasResidue(): boolean {
-    return this.#hasResidue;
-  }
-
-  /** Every mark of the catalogue, with how many runs reached it. */
-  get marks(): ReadonlyMap<string, number> {
-    return this.#marks;
   }
 
   /** What runs came through, the commonest first, each with how many of them. */
@@ -89,11 +77,8 @@ export function worstFirst<Counted extends Omit<Group, 'first'>>(groups: readonl
 
 /** Runs end in any order; the smallest seed stands for a group all the same. */
 function endingOf(report: RunReport): Ending {
-  const {
-    experiment,
-    seed,
-    outcome: { verdict },
-  } = report.file;
+  const { experiment, seed } = report.file;
+  const { verdict } = report.file.outcome;
   const group = verdict === 'pass' ? null : `${experiment} ${verdict} ${causeOf(report)}`;
   return { verdict, isFailure: report.failure !== null, group, rank: seed };
 }

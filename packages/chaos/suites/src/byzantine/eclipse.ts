@@ -1,11 +1,4 @@
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+import { completedOperations, recovered } from '@qflow/checkers';
 import { at, crash, experiment, partition, register, seconds } from '@qflow/core';
 import {
   accusesOnlyByzantine,
@@ -15,6 +8,7 @@ import {
   misguide,
   refusesTampered,
 } from '@qflow/plugin';
+import { registerSafety } from '../register-safety.ts';
 
 const [returning, byzantineNode] = ['n1', 'n2'];
 const all = { names: [returning, byzantineNode, 'n3', 'n4'] };
@@ -48,10 +42,7 @@ export const eclipse = experiment({
     refusesTampered(),
     findsTheOthers({ withinMs: seconds(2.5) }),
     accusesOnlyByzantine(),
-    linearizable({ budget: { steps: 10e6 } }),
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    ...registerSafety(),
     recovered({ withinMs: seconds(5), after: ['healed'] }),
     completedOperations({ atLeast: 50, phase: 'harm' }),
   ],

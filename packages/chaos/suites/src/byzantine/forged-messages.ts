@@ -1,13 +1,7 @@
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+import { completedOperations, recovered } from '@qflow/checkers';
 import { at, experiment, register, seconds } from '@qflow/core';
 import { accusesOnlyByzantine, lie, refusesTampered } from '@qflow/plugin';
+import { registerSafety } from '../register-safety.ts';
 
 /** Shares of the messages of a forger. */
 const forgeries = { tamper: 0.25, replay: 0.25, impersonate: 0.1 };
@@ -30,11 +24,7 @@ export const forgedMessages = experiment({
   checks: [
     refusesTampered(),
     accusesOnlyByzantine(),
-    // Bounded, so that hundreds of unknown outcomes end in a verdict: undecided, if no other check decides.
-    linearizable({ budget: { steps: 10e6 } }),
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    ...registerSafety(),
     recovered({ withinMs: seconds(5), after: ['healed'] }),
     completedOperations({ atLeast: 50, phase: 'harm' }),
   ],

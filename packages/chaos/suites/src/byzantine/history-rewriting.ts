@@ -1,13 +1,7 @@
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+import { completedOperations, recovered } from '@qflow/checkers';
 import { at, experiment, inTurn, register, seconds, wipe } from '@qflow/core';
 import { accusesOnlyByzantine, oldHistory, oneHistory, refusesTampered, replace } from '@qflow/plugin';
+import { registerSafety } from '../register-safety.ts';
 
 export const historyRewriting = experiment({
   name: 'byzantine/history-rewriting',
@@ -34,10 +28,7 @@ export const historyRewriting = experiment({
     oneHistory(),
     refusesTampered(),
     accusesOnlyByzantine(),
-    linearizable({ budget: { steps: 10e6 } }),
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    ...registerSafety(),
     recovered({ withinMs: seconds(5), after: ['healed'] }),
     completedOperations({ atLeast: 50, phase: 'harm' }),
   ],

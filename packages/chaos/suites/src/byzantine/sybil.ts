@@ -1,13 +1,7 @@
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+import { completedOperations, recovered } from '@qflow/checkers';
 import { at, experiment, register, resetLinks, seconds } from '@qflow/core';
 import { onlySeatsCount, peersComeBack, strangers } from '@qflow/plugin';
+import { registerSafety } from '../register-safety.ts';
 
 export const sybil = experiment({
   name: 'byzantine/sybil',
@@ -27,10 +21,7 @@ export const sybil = experiment({
   checks: [
     onlySeatsCount(),
     peersComeBack({ withinMs: 2_000, under: 'strangers' }),
-    linearizable({ budget: { steps: 10e6 } }),
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    ...registerSafety(),
     recovered({ withinMs: seconds(3) }),
     completedOperations({ atLeast: 30, phase: 'harm' }),
   ],

@@ -1,4 +1,5 @@
 import { type Checker, fail, inconclusive, type Json, type Operation, operations, pass } from '@qflow/checkers';
+import { groupBy } from '@qflow/core';
 
 interface Spending {
   readonly operation: Operation;
@@ -52,12 +53,10 @@ export function spentOnce(): Checker {
 }
 
 function byPurse(all: readonly Operation[]): ReadonlyMap<string, readonly Spending[]> {
-  const purses = new Map<string, Spending[]>();
-  for (const operation of all.filter(({ f }) => f === 'transfer')) {
-    const { from, ...spending } = operation.value as unknown as Spending & { readonly from: string };
-    purses.set(from, [...(purses.get(from) ?? []), { ...spending, operation }]);
-  }
-  return purses;
+  const spendings = all
+    .filter(({ f }) => f === 'transfer')
+    .map((operation) => ({ ...(operation.value as unknown as Spending & { from: string }), operation }));
+  return groupBy(spendings, ({ from }) => from);
 }
 
 /** Whether both were under way at one time, asked of different nodes. */

@@ -1,13 +1,7 @@
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+import { completedOperations, recovered } from '@qflow/checkers';
 import { at, crash, experiment, seconds } from '@qflow/core';
 import { blocks, blocksTrue, damageBlocks, lie } from '@qflow/plugin';
+import { registerSafety } from '../register-safety.ts';
 
 const asManyAsMayFail = { nodes: { role: 'any', count: 'tolerance' } } as const;
 
@@ -41,10 +35,7 @@ export const ipfsStorageReliability = experiment({
   recovery: { withinMs: seconds(10) },
   checks: [
     blocksTrue(),
-    linearizable({ budget: { steps: 10e6 } }),
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    ...registerSafety(),
     recovered({ withinMs: seconds(5), after: ['healed'] }),
     completedOperations({ atLeast: 100, phase: 'harm' }),
   ],

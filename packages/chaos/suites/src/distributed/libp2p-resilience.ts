@@ -1,14 +1,8 @@
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+import { completedOperations, recovered } from '@qflow/checkers';
 import { at, experiment, register, resetLinks, restart, seconds, stallLinks } from '@qflow/core';
 import { noticesDeadPeers } from '@qflow/plugin';
 import { noLeak } from '../checks/no-leak.ts';
+import { registerSafety } from '../register-safety.ts';
 
 const anyNode = { nodes: { role: 'any', count: 1 } } as const;
 
@@ -34,11 +28,7 @@ export const libp2pResilience = experiment({
   checks: [
     noticesDeadPeers({ withinMs: seconds(4) }),
     noLeak(),
-    // Bounded, so that hundreds of unknown outcomes end in a verdict: undecided, if no other check decides.
-    linearizable({ budget: { steps: 10e6 } }),
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    ...registerSafety(),
     recovered({ withinMs: seconds(5) }),
     completedOperations({ atLeast: 50, phase: 'harm' }),
   ],

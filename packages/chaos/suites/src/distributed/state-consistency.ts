@@ -1,11 +1,4 @@
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+import { completedOperations, recovered } from '@qflow/checkers';
 import {
   at,
   bandwidth,
@@ -28,6 +21,7 @@ import {
   wipe,
 } from '@qflow/core';
 import { lie, messageFault } from '@qflow/plugin';
+import { registerSafety } from '../register-safety.ts';
 
 const nodes = { role: 'any', count: 1 } as const;
 
@@ -67,11 +61,7 @@ export const stateConsistency = experiment({
   timeline: faults.map((fault, place) => at(200 + 600 * place, fault, { lastsMs: 250, ifPossible: true })),
   recovery: { withinMs: seconds(10) },
   checks: [
-    // Bounded, so that hundreds of unknown outcomes end in a verdict: undecided, if no other check decides.
-    linearizable({ budget: { steps: 10e6 } }),
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    ...registerSafety(),
     recovered({ withinMs: seconds(3) }),
     completedOperations({ atLeast: 100, phase: 'harm' }),
   ],

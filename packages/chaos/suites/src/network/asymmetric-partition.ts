@@ -1,14 +1,8 @@
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+import { completedOperations, recovered } from '@qflow/checkers';
 import { at, experiment, partition, register, seconds } from '@qflow/core';
 import { givesUpSilentLeaders } from '@qflow/plugin';
 import { servesWithinTolerance } from '../checks/serves-within-tolerance.ts';
+import { registerSafety } from '../register-safety.ts';
 
 /** How long a leader may be silent before others give it up: what ships. */
 const viewTimeoutMs = 400;
@@ -34,11 +28,7 @@ export const asymmetricPartition = experiment({
   ],
   recovery: { withinMs: seconds(10) },
   checks: [
-    // Bounded, so that hundreds of unknown outcomes end in a verdict: undecided, if no other check decides.
-    linearizable({ budget: { steps: 10e6 } }),
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    ...registerSafety(),
     givesUpSilentLeaders({ fault: 'partition', viewTimeoutMs }),
     servesWithinTolerance({ tolerance, withinMs: seconds(2) }),
     recovered({ withinMs: seconds(5) }),

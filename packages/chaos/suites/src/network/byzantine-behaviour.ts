@@ -1,13 +1,7 @@
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+import { completedOperations, recovered } from '@qflow/checkers';
 import { at, experiment, latency, packetLoss, register, seconds } from '@qflow/core';
 import { accusesOnlyByzantine, lie, refusesTampered } from '@qflow/plugin';
+import { registerSafety } from '../register-safety.ts';
 
 /** Shares of the messages of a Byzantine node. */
 const lies = { tamper: 0.2, replay: 0.2, reorder: 0.2, withhold: 0.05 };
@@ -32,11 +26,7 @@ export const byzantineBehaviour = experiment({
   checks: [
     refusesTampered(),
     accusesOnlyByzantine(),
-    // Bounded, so that hundreds of unknown outcomes end in a verdict: undecided, if no other check decides.
-    linearizable({ budget: { steps: 10e6 } }),
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    ...registerSafety(),
     recovered({ withinMs: seconds(5), after: ['healed'] }),
     completedOperations({ atLeast: 100, phase: 'harm' }),
   ],

@@ -1,13 +1,7 @@
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+import { completedOperations, recovered } from '@qflow/checkers';
 import { at, bandwidth, experiment, register, seconds, wipe } from '@qflow/core';
 import { consensusNotStarved, flood, queuesBounded, syncsBySnapshot } from '@qflow/plugin';
+import { registerSafety } from '../register-safety.ts';
 
 /** 32 KiB of bulk in flight take an eighth of a second, and a block takes four messages one after the other. */
 const capBytesPerSecond = 256_000;
@@ -30,10 +24,7 @@ export const congestion = experiment({
   ],
   recovery: { withinMs: seconds(15) },
   checks: [
-    linearizable({ budget: { steps: 10e6 } }),
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    ...registerSafety(),
     consensusNotStarved({ withinMs: seconds(2) }),
     queuesBounded({ withinBytes: 1024 * 1024 }),
     syncsBySnapshot(),

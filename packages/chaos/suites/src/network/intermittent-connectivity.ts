@@ -1,13 +1,7 @@
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+import { completedOperations, recovered } from '@qflow/checkers';
 import { at, experiment, partition, register, seconds } from '@qflow/core';
 import { availableFor } from '../checks/available-for.ts';
+import { registerSafety } from '../register-safety.ts';
 
 export const intermittentConnectivity = experiment({
   name: 'network/intermittent-connectivity',
@@ -33,11 +27,7 @@ export const intermittentConnectivity = experiment({
   ],
   recovery: { withinMs: seconds(10) },
   checks: [
-    // Bounded, so that hundreds of unknown outcomes end in a verdict: undecided, if no other check decides.
-    linearizable({ budget: { steps: 10e6 } }),
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    ...registerSafety(),
     availableFor({ share: 0.5, phase: 'harm' }),
     recovered({ withinMs: seconds(5) }),
     completedOperations({ atLeast: 100, phase: 'harm' }),

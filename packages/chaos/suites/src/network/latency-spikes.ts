@@ -1,14 +1,8 @@
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+import { completedOperations, recovered } from '@qflow/checkers';
 import { at, experiment, latency, register, seconds } from '@qflow/core';
 import { timeoutGrows } from '@qflow/plugin';
 import { servesWithinTolerance } from '../checks/serves-within-tolerance.ts';
+import { registerSafety } from '../register-safety.ts';
 
 export const latencySpikes = experiment({
   name: 'network/latency-spikes',
@@ -28,11 +22,7 @@ export const latencySpikes = experiment({
   ],
   recovery: { withinMs: seconds(15) },
   checks: [
-    // Bounded, so that hundreds of unknown outcomes end in a verdict: undecided, if no other check decides.
-    linearizable({ budget: { steps: 10e6 } }),
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    ...registerSafety(),
     timeoutGrows({ viewTimeoutMs: 400, tolerance: 1 }),
     servesWithinTolerance({ tolerance: 1, withinMs: seconds(8) }),
     recovered({ withinMs: seconds(5), after: ['healed'] }),

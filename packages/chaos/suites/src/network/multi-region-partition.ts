@@ -1,14 +1,8 @@
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+import { completedOperations, recovered } from '@qflow/checkers';
 import { at, experiment, latency, partition, register, seconds } from '@qflow/core';
 import { refusesWithoutQuorum } from '../checks/refuses-without-quorum.ts';
 import { servesWithinTolerance } from '../checks/serves-within-tolerance.ts';
+import { registerSafety } from '../register-safety.ts';
 
 /** Of seven nodes. */
 const tolerance = 2;
@@ -40,11 +34,7 @@ export const multiRegionPartition = experiment({
   ],
   recovery: { withinMs: seconds(10) },
   checks: [
-    // Bounded, so that hundreds of unknown outcomes end in a verdict: undecided, if no other check decides.
-    linearizable({ budget: { steps: 10e6 } }),
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    ...registerSafety(),
     servesWithinTolerance({ tolerance, withinMs: seconds(3) }),
     refusesWithoutQuorum({ tolerance }),
     recovered({ withinMs: seconds(5), after: ['healed'], tolerance }),

@@ -1,14 +1,8 @@
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+import { completedOperations, recovered } from '@qflow/checkers';
 import { at, experiment, packetLoss, register, seconds } from '@qflow/core';
 import { messageFault } from '@qflow/plugin';
 import { availableFor } from '../checks/available-for.ts';
+import { registerSafety } from '../register-safety.ts';
 
 const lossLastsMs = seconds(3);
 
@@ -44,11 +38,7 @@ export const packetLossExperiment = experiment({
   ],
   recovery: { withinMs: seconds(15) },
   checks: [
-    // Bounded, so that hundreds of unknown outcomes end in a verdict: undecided, if no other check decides.
-    linearizable({ budget: { steps: 10e6 } }),
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    ...registerSafety(),
     availableFor({ share: 0.5, phase: 'harm' }),
     // TCP doubles its wait with each loss: a packet that was lost to the last comes as much later as the loss lasted.
     recovered({ withinMs: lossLastsMs + seconds(5) }),

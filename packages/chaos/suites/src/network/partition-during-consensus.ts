@@ -1,12 +1,6 @@
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+import { completedOperations, recovered } from '@qflow/checkers';
 import { experiment, partition, register, seconds, when } from '@qflow/core';
+import { registerSafety } from '../register-safety.ts';
 
 const proposer = partition({ nodes: 'leader' });
 const voter = partition({ nodes: { role: 'follower', count: 1 } });
@@ -32,11 +26,7 @@ export const partitionDuringConsensus = experiment({
   ],
   recovery: { withinMs: seconds(10) },
   checks: [
-    // Bounded, so that hundreds of unknown outcomes end in a verdict: undecided, if no other check decides.
-    linearizable({ budget: { steps: 10e6 } }),
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    ...registerSafety(),
     recovered({ withinMs: seconds(5) }),
     completedOperations({ atLeast: 50, phase: 'harm' }),
   ],

@@ -1,7 +1,8 @@
-import { agreement, consistentVotes, linearizable, noLostWrites, recovered } from '@qflow/checkers';
+import { recovered } from '@qflow/checkers';
 import { at, crash, experiment, register, seconds } from '@qflow/core';
 import { refusesWithoutQuorum } from '../checks/refuses-without-quorum.ts';
 import { servesWithinTolerance } from '../checks/serves-within-tolerance.ts';
+import { registerSafety } from '../register-safety.ts';
 
 /** Of seven nodes. */
 const tolerance = 2;
@@ -30,11 +31,7 @@ export const cascadingFailures = experiment({
   ],
   recovery: { withinMs: seconds(10) },
   checks: [
-    // Bounded, so that hundreds of unknown outcomes end in a verdict: undecided, if no other check decides.
-    linearizable({ budget: { steps: 10e6 } }),
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    ...registerSafety(),
     servesWithinTolerance({ tolerance, withinMs: seconds(3) }),
     refusesWithoutQuorum({ tolerance }),
     recovered({ withinMs: seconds(3), after: ['healed'] }),

@@ -1,13 +1,7 @@
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+import { completedOperations, recovered } from '@qflow/checkers';
 import { experiment, register, restart, seconds, when } from '@qflow/core';
 import { suspectsLostLeaders, votesAgain } from '@qflow/plugin';
+import { registerSafety } from '../register-safety.ts';
 
 const proposer = restart({ nodes: 'leader' });
 const voter = restart({ nodes: { role: 'follower', count: 1 } });
@@ -37,11 +31,7 @@ export const failureDuringConsensus = experiment({
   ],
   recovery: { withinMs: seconds(10) },
   checks: [
-    // Bounded, so that hundreds of unknown outcomes end in a verdict: undecided, if no other check decides.
-    linearizable({ budget: { steps: 10e6 } }),
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    ...registerSafety(),
     votesAgain(),
     suspectsLostLeaders(),
     recovered({ withinMs: seconds(3) }),

@@ -1,12 +1,6 @@
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+import { completedOperations, recovered } from '@qflow/checkers';
 import { crash, experiment, register, seconds, when } from '@qflow/core';
+import { registerSafety } from '../register-safety.ts';
 
 export const leaderFailure = experiment({
   name: 'nodes/leader-failure',
@@ -36,11 +30,7 @@ export const leaderFailure = experiment({
   ],
   recovery: { withinMs: seconds(10) },
   checks: [
-    // Bounded, so that hundreds of unknown outcomes end in a verdict: undecided, if no other check decides.
-    linearizable({ budget: { steps: 10e6 } }),
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    ...registerSafety(),
     recovered({ withinMs: seconds(3) }),
     completedOperations({ atLeast: 50, phase: 'harm' }),
   ],

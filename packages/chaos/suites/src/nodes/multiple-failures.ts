@@ -1,12 +1,6 @@
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+import { completedOperations, recovered } from '@qflow/checkers';
 import { at, crash, experiment, register, seconds } from '@qflow/core';
+import { registerSafety } from '../register-safety.ts';
 
 export const multipleFailures = experiment({
   name: 'nodes/multiple-failures',
@@ -21,11 +15,7 @@ export const multipleFailures = experiment({
   timeline: [at(seconds(0.5), crash({ nodes: { role: 'any', count: 'tolerance' } }), { awaitsFailover: true })],
   recovery: { withinMs: seconds(10) },
   checks: [
-    // Bounded, so that hundreds of unknown outcomes end in a verdict: undecided, if no other check decides.
-    linearizable({ budget: { steps: 10e6 } }),
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    ...registerSafety(),
     recovered({ withinMs: seconds(3) }),
     completedOperations({ atLeast: 50, phase: 'harm' }),
   ],

@@ -1,14 +1,8 @@
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+import { completedOperations, recovered } from '@qflow/checkers';
 import { at, experiment, register, seconds, slow, slowDisk } from '@qflow/core';
 import { givesUpSilentLeaders, routedAround } from '@qflow/plugin';
 import { degradesAtMost } from '../checks/degrades-at-most.ts';
+import { registerSafety } from '../register-safety.ts';
 
 /** How long a leader may be silent before others give it up: what ships. */
 const viewTimeoutMs = 400;
@@ -38,11 +32,7 @@ export const partialFailure = experiment({
   ],
   recovery: { withinMs: seconds(10) },
   checks: [
-    // Bounded, so that hundreds of unknown outcomes end in a verdict: undecided, if no other check decides.
-    linearizable({ budget: { steps: 10e6 } }),
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    ...registerSafety(),
     givesUpSilentLeaders({ fault: 'slow', viewTimeoutMs }),
     routedAround({ fault: 'slow' }),
     degradesAtMost({ factor: 15, baselineAtLeastMs: 80 }),

@@ -1,14 +1,8 @@
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+import { completedOperations, recovered } from '@qflow/checkers';
 import { at, crash, every, experiment, pause, register, restart, seconds } from '@qflow/core';
 import { availableFor } from '../checks/available-for.ts';
 import { noLeak } from '../checks/no-leak.ts';
+import { registerSafety } from '../register-safety.ts';
 
 const anyNode = { nodes: { role: 'any', count: 1 } } as const;
 
@@ -30,11 +24,7 @@ export const randomFailuresUnderLoad = experiment({
   ],
   recovery: { withinMs: seconds(10) },
   checks: [
-    // Bounded, so that hundreds of unknown outcomes end in a verdict: undecided, if no other check decides.
-    linearizable({ budget: { steps: 10e6 } }),
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    ...registerSafety(),
     availableFor({ share: 0.9, phase: 'harm' }),
     noLeak(),
     recovered({ withinMs: seconds(3) }),

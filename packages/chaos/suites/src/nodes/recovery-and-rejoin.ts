@@ -1,13 +1,7 @@
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+import { completedOperations, recovered } from '@qflow/checkers';
 import { at, crash, damageLog, experiment, register, restart, seconds, when } from '@qflow/core';
 import { neverUsesDamage, syncsBySnapshot, votesAgain } from '@qflow/plugin';
+import { registerSafety } from '../register-safety.ts';
 
 const anyNode = { role: 'any', count: 1 } as const;
 
@@ -41,11 +35,7 @@ export const recoveryAndRejoin = experiment({
   ],
   recovery: { withinMs: seconds(10) },
   checks: [
-    // Bounded, so that hundreds of unknown outcomes end in a verdict: undecided, if no other check decides.
-    linearizable({ budget: { steps: 10e6 } }),
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    ...registerSafety(),
     votesAgain(),
     neverUsesDamage(),
     syncsBySnapshot(),

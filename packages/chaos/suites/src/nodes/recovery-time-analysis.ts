@@ -1,14 +1,7 @@
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  exactlyOnce,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+import { completedOperations, exactlyOnce, recovered } from '@qflow/checkers';
 import { at, crash, experiment, inTurn, pause, seconds, terminate, when } from '@qflow/core';
 import { contractsHold, ifAny, mixed, recoveryTimes, suspectsLostLeaders } from '@qflow/plugin';
+import { registerSafety } from '../register-safety.ts';
 
 /**
  * When each kind of failure comes in a round, in milliseconds: a start takes half a second. On a slower machine each waits
@@ -63,11 +56,7 @@ export const recoveryTimeAnalysis = experiment({
   ],
   recovery: { withinMs: seconds(10) },
   checks: [
-    // Bounded, so that hundreds of unknown outcomes end in a verdict: undecided, if no other check decides.
-    linearizable({ budget: { steps: 10e6 } }),
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    ...registerSafety(),
     exactlyOnce(),
     ifAny(contractsHold()),
     suspectsLostLeaders(),

@@ -1,13 +1,7 @@
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+import { completedOperations, recovered } from '@qflow/checkers';
 import { at, bandwidth, experiment, seconds, wipe } from '@qflow/core';
 import { blocks, blocksTrue, consensusNotStarved, queuesBounded } from '@qflow/plugin';
+import { registerSafety } from '../register-safety.ts';
 
 /** A block of content takes more than a second. */
 const capBytesPerSecond = 400_000;
@@ -38,10 +32,7 @@ export const bandwidthExhaustion = experiment({
     consensusNotStarved({ withinMs: seconds(2), under: 'narrow links' }),
     queuesBounded({ withinBytes: 1024 * 1024 }),
     blocksTrue(),
-    linearizable({ budget: { steps: 10e6 } }),
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    ...registerSafety(),
     recovered({ withinMs: seconds(10), after: ['healed'] }),
     completedOperations({ atLeast: 10, phase: 'harm' }),
   ],

@@ -1,14 +1,8 @@
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+import { completedOperations, recovered } from '@qflow/checkers';
 import { at, experiment, holdConnections, register, resetLinks, seconds } from '@qflow/core';
 import { peersComeBack } from '@qflow/plugin';
 import { servesThoseConnected } from '../checks/serves-those-connected.ts';
+import { registerSafety } from '../register-safety.ts';
 
 export const connectionPoolExhaustion = experiment({
   name: 'resources/connection-pool-exhaustion',
@@ -30,10 +24,7 @@ export const connectionPoolExhaustion = experiment({
   takes: { memoryMegabytes: 200 },
   recovery: { withinMs: seconds(10) },
   checks: [
-    linearizable({ budget: { steps: 10e6 } }),
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    ...registerSafety(),
     servesThoseConnected({ share: 0.25, under: 'hold-connections' }),
     peersComeBack({ withinMs: 2_000 }),
     recovered({ withinMs: seconds(3) }),

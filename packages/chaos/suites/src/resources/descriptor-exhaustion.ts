@@ -1,15 +1,9 @@
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+import { completedOperations, recovered } from '@qflow/checkers';
 import { at, experiment, fewDescriptors, register, seconds } from '@qflow/core';
 import { votesAgain } from '@qflow/plugin';
 import { nodesSurvive } from '../checks/nodes-survive.ts';
 import { servesThoseConnected } from '../checks/serves-those-connected.ts';
+import { registerSafety } from '../register-safety.ts';
 
 export const descriptorExhaustion = experiment({
   name: 'resources/descriptor-exhaustion',
@@ -24,10 +18,7 @@ export const descriptorExhaustion = experiment({
   timeline: [at(seconds(0.3), fewDescriptors({ nodes: { role: 'any', count: 1 } }), { lastsMs: seconds(3.5) })],
   recovery: { withinMs: seconds(10) },
   checks: [
-    linearizable({ budget: { steps: 10e6 } }),
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    ...registerSafety(),
     nodesSurvive(),
     servesThoseConnected({ share: 0.25 }),
     votesAgain(),

@@ -1,14 +1,8 @@
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+import { completedOperations, recovered } from '@qflow/checkers';
 import { at, experiment, littleMemory, register, seconds, slow } from '@qflow/core';
 import { warnsFirst } from '@qflow/plugin';
 import { nodesSurvive } from '../checks/nodes-survive.ts';
+import { registerSafety } from '../register-safety.ts';
 
 const same = { sameAs: 'degrading' } as const;
 
@@ -30,10 +24,7 @@ export const gradualDegradation = experiment({
   takes: { memoryMegabytes: 500 },
   recovery: { withinMs: seconds(10) },
   checks: [
-    linearizable({ budget: { steps: 10e6 } }),
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    ...registerSafety(),
     nodesSurvive(),
     warnsFirst(),
     recovered({ withinMs: seconds(3) }),

@@ -1,14 +1,8 @@
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+import { completedOperations, recovered } from '@qflow/checkers';
 import { at, experiment, littleMemory, register, seconds } from '@qflow/core';
 import { shedsInTime } from '@qflow/plugin';
 import { nodesSurvive } from '../checks/nodes-survive.ts';
+import { registerSafety } from '../register-safety.ts';
 
 export const memoryExhaustion = experiment({
   name: 'resources/memory-exhaustion',
@@ -27,10 +21,7 @@ export const memoryExhaustion = experiment({
   takes: { memoryMegabytes: 500 },
   recovery: { withinMs: seconds(10) },
   checks: [
-    linearizable({ budget: { steps: 10e6 } }),
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    ...registerSafety(),
     nodesSurvive(),
     shedsInTime(),
     recovered({ withinMs: seconds(3) }),

@@ -1,14 +1,8 @@
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+import { completedOperations, recovered } from '@qflow/checkers';
 import { at, experiment, fewDescriptors, fullDisk, holdConnections, inTurn, register, seconds } from '@qflow/core';
 import { noTrend } from '../checks/no-trend.ts';
 import { nodesSurvive } from '../checks/nodes-survive.ts';
+import { registerSafety } from '../register-safety.ts';
 
 /** By name: it is looked at after each round. Every cluster has it. */
 const one = { names: ['n1'] };
@@ -34,10 +28,7 @@ export const recoveryAndCleanup = experiment({
   order: 'drawn',
   recovery: { withinMs: seconds(10) },
   checks: [
-    linearizable({ budget: { steps: 10e6 } }),
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    ...registerSafety(),
     nodesSurvive(),
     noTrend({ allowed: { descriptors: 5, threads: 5, residentMegabytes: 150 } }),
     recovered({ withinMs: seconds(3) }),

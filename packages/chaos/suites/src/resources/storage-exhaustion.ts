@@ -1,13 +1,7 @@
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+import { completedOperations, recovered } from '@qflow/checkers';
 import { at, experiment, fullDisk, register, seconds } from '@qflow/core';
 import { silentWhileFull, votesAgain } from '@qflow/plugin';
+import { registerSafety } from '../register-safety.ts';
 
 export const storageExhaustion = experiment({
   name: 'resources/storage-exhaustion',
@@ -25,11 +19,7 @@ export const storageExhaustion = experiment({
   ],
   recovery: { withinMs: seconds(10) },
   checks: [
-    // Bounded, so that hundreds of unknown outcomes end in a verdict: undecided, if no other check decides.
-    linearizable({ budget: { steps: 10e6 } }),
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    ...registerSafety(),
     silentWhileFull(),
     votesAgain(),
     recovered({ withinMs: seconds(3) }),

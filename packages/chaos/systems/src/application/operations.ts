@@ -81,18 +81,3 @@ export function itemOperationsOf(requests: Requests): readonly ItemOperation[] {
     };
   });
 }
-
-/** An operation that stands alone: it has no placeholder, no read and no promise. */
-export const plainOperation = (name: string, method: string): ItemOperation => ({
-  name,
-  subject: name,
-  chain: [name],
-  write: { method, path: '/' } as RequestTemplate,
-  read: undefined,
-  isRetried: false,
-  hasValue: false,
-  needsId: { read: false, count: false },
-  conventions: new Conventions(),
-  effect: null,
-  overwrites: false,
-});

@@ -38,6 +38,7 @@ export function paceOf(stage: Stage, promises: Promises): Pace {
         2 * awaited.filter((one) => isPrompt(one, timeoutMs)).length > awaited.length &&
         !(await servesWithin(await errorsExcusedForMs(stage)));
       const missing = isReadOnly === true ? 'no read was served' : 'no write was acknowledged';
+      stage.unservedOperation ??= isReadOnly === true ? 'read' : 'write';
       stage.recovery ??= { isRecovered: false, missing, withinMs, reachedAfterMs: {}, ...(isRefusal && { isRefusal }) };
     },
   };

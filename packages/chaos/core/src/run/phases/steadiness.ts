@@ -4,6 +4,8 @@ import { SUCCESS_TOLERANCE } from '../../metrics/outages.ts';
 export interface Sample {
   /** In the plural, such as `reads`. */
   readonly kind: string;
+  /** The name of its operation. */
+  readonly f?: string;
   /** When it was sent, in milliseconds since the last fault was removed. */
   readonly atMs: number;
   /** Null while it is open. */
@@ -23,7 +25,7 @@ interface Demand {
 export type Steadiness =
   | { readonly afterMs: number }
   /** `isRefusal`: a starved host is no excuse, as where the system had served again and went back to prompt errors. */
-  | { readonly missing: string; readonly isRefusal: boolean };
+  | { readonly missing: string; readonly isRefusal: boolean; readonly f?: string | undefined };
 
 const SLICE_MS = 500;
 
@@ -60,6 +62,7 @@ export function steadiness(
   const lastMs = Math.round(failed.at(-1)?.atMs ?? 0);
   return {
     missing: `${lacking} are not served steadily: ${failed.length} of ${sent.length} failed, the last after ${lastMs} ms`,
+    f: failed.at(-1)?.f,
     isRefusal: hasRelapsed && failed.every(({ isPrompt }) => isPrompt),
   };
 }

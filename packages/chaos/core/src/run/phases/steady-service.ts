@@ -51,7 +51,7 @@ export async function steadyService(stage: Stage): Promise<Steadiness> {
     if (watchesResources && poll % POLLS_PER_RESOURCE_SAMPLE === 0) await tellHoldings(stage);
     const node = readable[probes.length % readable.length];
     if (node !== undefined && probes.length <= (sinceStartMs() / 1_000) * (ratePerSecond / 2)) {
-      const probe: Sample = { kind: 'reads', atMs: sinceStartMs(), isServed: null };
+      const probe: Sample = { kind: 'reads', f: 'read', atMs: sinceStartMs(), isServed: null };
       probes.push(probe);
       void reads(stage, node).then((isServed) =>
         Object.assign(probe, { isServed, isPrompt: sinceStartMs() - probe.atMs < timeoutMs / 2 }),
@@ -62,6 +62,7 @@ export async function steadyService(stage: Stage): Promise<Steadiness> {
     const sent = requests().map(
       (request): Sample => ({
         kind: kindOf(request.invocation.f),
+        f: request.invocation.f,
         atMs: sinceStartMs(request.invocation.time),
         isPrompt: isPrompt(request, timeoutMs),
         isServed: request.completion === undefined ? null : isServed(request.completion),
@@ -77,6 +78,7 @@ export async function steadyService(stage: Stage): Promise<Steadiness> {
       const found = steadiness(samples, nowMs, demand);
       if (found === null) continue;
       if (!('missing' in found)) return found;
+      stage.unservedOperation ??= found.f;
       if (found.isRefusal || mayLoseLeader(stage)) return { ...found, isRefusal: !mayLoseLeader(stage) };
       missed = { missing: found.missing, excusedForMs: await errorsExcusedForMs(stage) };
     }

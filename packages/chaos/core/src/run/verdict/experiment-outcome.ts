@@ -93,12 +93,14 @@ export function closing(
     cut,
   });
   const { warnings, accepted, withoutFindings, ...judgement } = diagnosed(found, history, request.target.extension);
-  const { logs, others } = stage;
+  const { logs, others, unservedOperation } = stage;
   const logsOf = (cause: CheckResult) => others.get(findingsOf(cause)[0]?.deployment ?? '')?.logs ?? logs!;
   const told = (results: readonly CheckResult[]): CheckResult[] =>
     explained(
       results.flatMap((check) =>
-        logs === undefined ? check : joined(byCause(check).map((cause) => withLogs(cause, history, logsOf(cause)))),
+        logs === undefined
+          ? check
+          : joined(byCause(check).map((cause) => withLogs(cause, history, logsOf(cause), unservedOperation))),
       ),
       [...experiment.checks, ...frameworkChecks(stage.liveness, hitsDependency(stage))],
     );

@@ -53,11 +53,11 @@ export async function logsOf(cluster: Cluster): Promise<Logs> {
  * is the exit of a process, they are the end of its own log, and those of its stack trace have `isStack`. The line that
  * names the error has `isError` too.
  */
-export function withLogs(check: CheckResult, history: History, logs: Logs): CheckResult {
+export function withLogs(check: CheckResult, history: History, logs: Logs, unserved?: string): CheckResult {
   if (check.verdict !== 'fail') return check;
   const evidence = [
     ...check.evidence,
-    ...(check.name === RECOVERS ? lastFailure(history, check.reason) : []),
+    ...(check.name === RECOVERS ? lastFailure(history, unserved) : []),
   ] as Evidence[];
   const moment = evidence.find(({ time }) => typeof time === 'number');
   if (moment === undefined) return check;
@@ -126,13 +126,13 @@ function namesIn(evidence: readonly Evidence[], { key }: Evidence): readonly str
   return [key, ...ids.filter(({ length }) => length >= SHORTEST_ID)];
 }
 
-/** The last request of the load that failed after the faults, if possible of the kind that the reason names. */
-function lastFailure(history: History, reason = ''): readonly Evidence[] {
+/** The last request of the load that failed after the faults, if possible one of the operation that was not served again. */
+function lastFailure(history: History, unserved: string | undefined): readonly Evidence[] {
   const healedNs = history.events.find((event) => isPhase(event) && event.phase === 'recovery')?.time ?? 0;
   const failed = operations(history).filter(
     ({ outcome, invocation }) => outcome !== 'ok' && invocation.due !== undefined && invocation.time >= healedNs,
   );
-  const last = failed.findLast(({ f }) => reason.includes(` ${f}`) || reason.includes(`"${f}"`)) ?? failed.at(-1);
+  const last = failed.findLast(({ f }) => f === unserved) ?? failed.at(-1);
   return last === undefined ? [] : linesOf(last);
 }
 
