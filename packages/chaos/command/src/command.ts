@@ -366,22 +366,18 @@ function misuseOf(error: CommanderError, program: Command): string {
     .flatMap(({ options }) => options.map(({ long }) => long ?? ''))
     .concat('--help', '--version');
 
+  const commands = program.commands.map((command) => command.name());
   switch (error.code) {
     case 'commander.help':
       return 'no command given; try qflow-chaos --help';
     case 'commander.unknownOption': {
       const given = quoted.split('=')[0] ?? quoted;
       // Another command may have a flag of this very name.
-      return `unknown flag ${quoted}${suggestion(
-        given,
-        flags.filter((flag) => flag !== given),
-      )}`;
+      const others = flags.filter((flag) => flag !== given);
+      return `unknown flag ${quoted}${suggestion(given, others)}`;
     }
     case 'commander.unknownCommand':
-      return `unknown command "${quoted}"${suggestion(
-        quoted,
-        program.commands.map((command) => command.name()),
-      )}`;
+      return `unknown command "${quoted}"${suggestion(quoted, commands)}`;
     case 'commander.optionMissingArgument':
       return `${quoted.split(' ')[0]} needs a value`;
     case 'commander.excessArguments':

@@ -4,18 +4,15 @@ import { readable } from './story/wording.ts';
 /** A failed check that decides nothing: a warning, or an accepted failure. */
 export interface Remark {
   readonly kind: 'warning' | 'accepted';
-  readonly experiment: string;
   readonly check: CheckResult;
   /** The check's name and reason, and the file's reason to accept it. */
   readonly text: string;
 }
 
-export function remarksOf({ id: experiment, warnings = [], accepted = [] }: ExperimentResult): readonly Remark[] {
+export function remarksOf({ warnings = [], accepted = [] }: ExperimentResult): readonly Remark[] {
   const textOf = ({ name, reason = 'no reason was given' }: CheckResult): string => `${name}: ${readable(reason)}`;
   return [
-    ...warnings.map((check): Remark => ({ kind: 'warning', experiment, check, text: textOf(check) })),
-    ...accepted.map(
-      (check): Remark => ({ kind: 'accepted', experiment, check, text: `${textOf(check)} (why: ${check.why})` }),
-    ),
+    ...warnings.map((check): Remark => ({ kind: 'warning', check, text: textOf(check) })),
+    ...accepted.map((check): Remark => ({ kind: 'accepted', check, text: `${textOf(check)} (why: ${check.why})` })),
   ];
 }

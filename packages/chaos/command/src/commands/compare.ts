@@ -23,10 +23,7 @@ export function compare(names: readonly [string, string], flags: CompareFlags, i
     return;
   }
 
-  for (const [what, run] of [
-    ['before', before],
-    ['later', later],
-  ] as const) {
+  for (const [what, run] of Object.entries({ before, later })) {
     io.out(`${what.padEnd(6)}  ${run.id}: ${targetTitle(run.target, run)} on ${run.environment}, seed ${run.seed}\n`);
   }
   if (!found.isAlike) io.out('The two ran under different conditions: system, environment or settings.\n');

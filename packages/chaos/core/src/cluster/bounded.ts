@@ -4,12 +4,10 @@ import type { RunClock } from './cluster.ts';
 export class TookTooLong extends Error {
   override readonly name = 'TookTooLong';
   readonly what: string;
-  readonly withinMs: number;
 
   constructor(what: string, withinMs: number) {
     super(`${what} did not end within ${withinMs} ms`);
     this.what = what;
-    this.withinMs = withinMs;
   }
 }
 

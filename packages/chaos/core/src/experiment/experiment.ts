@@ -1,4 +1,5 @@
 import type { Checker } from '@qflow/checkers';
+import * as z from 'zod';
 import type { Conditions } from '../cluster/conditions.ts';
 import type { Terms } from '../cluster/promises.ts';
 import type { Workload } from '../workloads/workload.ts';
@@ -8,17 +9,19 @@ import type { StopCondition } from './stop-condition.ts';
 import type { TimelineEntry } from './timeline.ts';
 
 /** A part that its question can do without, and why it could not be had. */
-export interface LeftOut {
-  readonly what: string;
-  readonly why: string;
+export const leftOutSchema = z.strictObject({
+  what: z.string(),
+  why: z.string(),
   /** Of a kind of case: its name, and the ability that the source of the requests lacks. */
-  readonly kind?: string | undefined;
-  readonly lacks?: string | undefined;
+  kind: z.string().optional(),
+  lacks: z.string().optional(),
   /** The check whose findings may therefore be missing. */
-  readonly check?: string | undefined;
+  check: z.string().optional(),
   /** The endpoints or operations at which a finding of any check may therefore be missing. */
-  readonly entries?: string[] | undefined;
-}
+  entries: z.array(z.string()).optional(),
+});
+
+export type LeftOut = Readonly<z.infer<typeof leftOutSchema>>;
 
 /** A question put to a distributed system, and what must hold for the answer to be yes. Data and values, no control flow. */
 export interface Experiment {

@@ -4,19 +4,14 @@ import { type ArmedStop, stopArmed } from '../cluster/harms/stop-armed.ts';
 import type { Healing } from '../cluster/healing.ts';
 import { describeSelection } from '../cluster/selection.ts';
 import type { Fault } from './fault.ts';
-import { control, type FaultOptions, faultDataSchema, harmEach } from './fault-options.ts';
+import { control, faultDataSchema, harmEach, type OptionsOf } from './fault-options.ts';
 import { provedState } from './proved-state.ts';
 
 export const crashLoopSchema = faultDataSchema('crash-loop', {
   ...stopArmed.level.shape,
-  // Less than an injection may take.
+  /** How long the loop goes on, 10 s at most: less than an injection may take. */
   forMs: z.number().positive().max(10_000),
 });
-
-export interface CrashLoopOptions extends FaultOptions, ArmedStop {
-  /** How long the loop goes on, 10 s at most. */
-  readonly forMs: number;
-}
 
 const POLL_MS = 4;
 /** A node that came back is spared for so long at most. Else it would die at the same place of its start each time. */
@@ -27,7 +22,7 @@ const SPARED_MS = 250;
  *
  * Each life is spared for a moment, and then ends at its `nth` such event. After `forMs` the nodes are killed a last time, and the heal starts them.
  */
-export function crashLoop({ nodes, event, nth, where, forMs }: CrashLoopOptions): Fault {
+export function crashLoop({ nodes, event, nth, where, forMs }: OptionsOf<typeof crashLoopSchema>): Fault {
   const stop = { event, nth, ...(where === undefined ? {} : { where }) };
   const fields = Object.entries(where ?? {}).map(([field, value]) => ` with ${field} ${value}`);
   return {

@@ -1,7 +1,7 @@
 import type { Json } from '@qflow/checkers';
 import * as z from 'zod';
 import type { Cluster, ClusterNode } from '../cluster/cluster.ts';
-import type { DirectedLink, LinkControl, LinkProbe } from '../cluster/controls.ts';
+import type { DirectedLink, LinkControl, LinkProbe, ProbeRequest } from '../cluster/controls.ts';
 import { isBlocking, type LinkRule } from '../cluster/link-rule.ts';
 import { describeSelection, type NodeSelection } from '../cluster/selection.ts';
 import type { Fault, FaultData, Proof } from './fault.ts';
@@ -45,13 +45,7 @@ export function partsOf(data: Pick<LinkFaultParts, 'nodes' | 'shape' | 'way'> & 
 }
 
 /** How the harm of a rule shows from end to end. */
-export interface Measuring {
-  readonly count: number;
-  readonly everyMs: number;
-  readonly bytes?: number;
-  /** See `ProbeRequest`. */
-  readonly over?: 'messages';
-  readonly withinMs: number;
+export interface Measuring extends Omit<ProbeRequest, 'links'> {
   /**
    * What is missing in the measurements, in words, or null when they show the harm. `before` has the same links, whole;
    * `spared` those that no rule is on, measured at the same time.

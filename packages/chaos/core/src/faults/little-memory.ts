@@ -3,7 +3,7 @@ import type { Cluster, ClusterNode } from '../cluster/cluster.ts';
 import { type MemoryHeld, memoryLimited } from '../cluster/harms/memory-limited.ts';
 import { describeSelection } from '../cluster/selection.ts';
 import type { Fault } from './fault.ts';
-import { control, type FaultOptions, faultDataSchema, harmEach } from './fault-options.ts';
+import { control, faultDataSchema, harmEach, type OptionsOf } from './fault-options.ts';
 
 const options = {
   /** What the node may take beyond what it holds. 0: nothing any more, by which it ends as soon as it asks. */
@@ -11,8 +11,6 @@ const options = {
 };
 
 export const littleMemorySchema = faultDataSchema('little-memory', options);
-
-export type LittleMemoryOptions = FaultOptions & { readonly megabytes?: number };
 
 const POLL_MS = 20;
 /** Whoever works asks for memory many times a second, unless it has all that it needs already. */
@@ -24,7 +22,7 @@ const ENDS_WITHIN_MS = 5_000;
  * Needs no privilege. The heal gives the process its limit back, which ends with the process, too. A node that was
  * left nothing, and ended of it, is started again.
  */
-export function littleMemory(asked: LittleMemoryOptions): Fault {
+export function littleMemory(asked: OptionsOf<typeof littleMemorySchema>): Fault {
   const { nodes, megabytes } = littleMemorySchema.parse({ kind: 'little-memory', ...asked });
   const endsThem = megabytes === 0;
 

@@ -4,7 +4,7 @@ import type { Cluster, ClusterNode } from '../cluster/cluster.ts';
 import { clockSkewed } from '../cluster/harms/clock-skewed.ts';
 import { describeSelection } from '../cluster/selection.ts';
 import type { Fault, Proof } from './fault.ts';
-import { control, type FaultOptions, faultDataSchema, harmEach, leftOn } from './fault-options.ts';
+import { control, faultDataSchema, harmEach, leftOn, type OptionsOf } from './fault-options.ts';
 import { jumpClock } from './jump-clock.ts';
 
 const DAY_MS = 86_400_000;
@@ -17,8 +17,6 @@ const options = {
 
 export const skewClockSchema = faultDataSchema('skew-clock', options);
 
-export type SkewClockOptions = FaultOptions & Partial<{ readonly aheadMs: number; readonly rate: number }>;
-
 const POLL_MS = 20;
 const SEEN_WITHIN_MS = 5_000;
 const ANSWERS_WITHIN_MS = 500;
@@ -30,7 +28,7 @@ const CLOSE_MS = 50;
  *
  * The clock of the machine, and the connections, keep the right time. The harm ends with the process, too.
  */
-export function skewClock(asked: SkewClockOptions): Fault {
+export function skewClock(asked: OptionsOf<typeof skewClockSchema>): Fault {
   const { nodes, aheadMs, rate } = skewClockSchema.parse({ kind: 'skew-clock', ...asked });
   const told = [
     ...(aheadMs === 0 ? [] : [`${Math.abs(aheadMs)} ms ${aheadMs > 0 ? 'ahead' : 'behind'}`]),

@@ -1,4 +1,5 @@
 import { type History, isNodeEvent } from '@qflow/checkers';
+import { chunk } from 'es-toolkit/array';
 import { bounded } from '../cluster/bounded.ts';
 import type { Call, CallTraffic } from '../cluster/calls.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -22,10 +23,8 @@ export async function recordLinkTraffic({ links, clock }: Cluster, history: Hist
   for (const { from, calls, ...totals } of recorded) {
     const common = { node: from, honest: true, time: clock.nowNs() };
     history.nodeEvent({ ...common, event: 'link-traffic', value: totals });
-    for (let start = 0; start < calls.length; start += CALLS_PER_EVENT) {
-      const value = { to: totals.to, calls: calls.slice(start, start + CALLS_PER_EVENT) };
-      history.nodeEvent({ ...common, event: 'link-calls', value });
-    }
+    for (const some of chunk(calls, CALLS_PER_EVENT))
+      history.nodeEvent({ ...common, event: 'link-calls', value: { to: totals.to, calls: some } });
   }
 }
 

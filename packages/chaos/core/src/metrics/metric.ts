@@ -29,4 +29,4 @@ export const longerThan = (atLeast: number, reason: string, n = 0): Measurement 
   atLeast,
 });
 
-export const nothing = (reason: string, n = 0): Measurement => ({ value: null, n, reason });
+export const nothing = (reason: string): Measurement => ({ value: null, n: 0, reason });

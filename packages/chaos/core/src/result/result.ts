@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { damageSchema, pairingSchema } from '../baseline/damage.ts';
 import { runConfigurationSchema } from '../experiment/configuration.ts';
+import { leftOutSchema } from '../experiment/experiment.ts';
 import { obstacleKinds } from '../experiment/obstacle.ts';
 import { caseSchema, testsSchema } from './case.ts';
 import { endpointSchema } from './endpoint.ts';
@@ -226,18 +227,7 @@ export const detailSchema = z.strictObject({
   /** Of tests and traffic: `--for` or `--quick` has limited its time. Reports call its pass partial. */
   isBounded: z.literal(true).optional(),
   /** What of the experiment could not be had of this target, though its question was answered without, and why. Absent: nothing. */
-  leftOut: z
-    .array(
-      z.strictObject({
-        what: z.string(),
-        why: z.string(),
-        kind: z.string().optional(),
-        lacks: z.string().optional(),
-        check: z.string().optional(),
-        entries: z.array(z.string()).optional(),
-      }),
-    )
-    .optional(),
+  leftOut: z.array(leftOutSchema).optional(),
   /** Of cases: the time of their waits, by name. */
   waitsMs: z.record(z.string(), z.number()).optional(),
   /** Of an inconclusive experiment: the system did not start, serve or give its data back, and no starved host explains that. */

@@ -5,14 +5,6 @@ import type { ServiceVictims } from '../experiment/worst-by-service.ts';
 /** More nodes would be harmed at once than is allowed. */
 export class BlastRadiusExceeded extends Error {
   override readonly name = 'BlastRadiusExceeded';
-  readonly needed: number;
-  readonly allowed: number;
-
-  constructor(message: string, needed: number, allowed: number) {
-    super(message);
-    this.needed = needed;
-    this.allowed = allowed;
-  }
 }
 
 export interface Radius {
@@ -48,14 +40,10 @@ export function admit(radius: Radius, harmed: number, service?: string): void {
   if (ceiling !== undefined && allowedNodes(ceiling, nodes) <= limit) {
     throw new BlastRadiusExceeded(
       `${what}, and a blast radius of ${ceiling} allows ${limit}. Give it --blast-radius ${shareFor(harmed, nodes)} or more.`,
-      harmed,
-      limit,
     );
   }
   throw new BlastRadiusExceeded(
     `${what}, and allowed are ${limit}. What goes further must say so in beyondTolerance: { nodes: ${harmed}, why }.`,
-    harmed,
-    limit,
   );
 }
 
@@ -75,7 +63,7 @@ export function admitByService(
     const { budget } = service;
     if (budget === undefined || victims <= budget.nodes) continue;
     const message = `"${name}" disrupts ${victims} of the nodes of ${service.name} at once, and ${budget.name} allows ${budget.nodes}.`;
-    throw new BlastRadiusExceeded(message, victims, budget.nodes);
+    throw new BlastRadiusExceeded(message);
   }
   if (counts.length === 1) {
     admit({ ...radius, nodes, tolerance: counts[0]!.service.tolerance }, total);

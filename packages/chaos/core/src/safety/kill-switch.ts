@@ -21,10 +21,8 @@ export interface KillSwitch {
 /** The kill switch was used. Reason of the abort of a run. */
 export class Halted extends Error {
   override readonly name = 'Halted';
-  readonly halt: Halt;
 
   constructor(halt: Halt) {
     super(`halted since ${halt.at}: ${halt.reason}`);
-    this.halt = halt;
   }
 }

@@ -133,9 +133,7 @@ test.each<[StopCondition, string, typeof killTwo, typeof killTwo]>([
     ({ cluster }) => void Object.assign(cluster, { uncared: () => null }),
   ],
 ])('$stop stops the run at a breach, and only then', async (condition, words, breach, within) => {
-  expect(await watch([condition], breach)).toMatchObject([
-    { reason: { condition, message: expect.stringContaining(words) } },
-  ]);
+  expect(await watch([condition], breach)).toMatchObject([{ reason: { message: expect.stringContaining(words) } }]);
   expect(await watch([condition], within)).toEqual([]);
 });
 
@@ -165,5 +163,5 @@ test('a condition that is slow to judge holds up no other', async () => {
   const stops = await watch([slow, quorumLost], killTwo, undefined, {
     slow: () => new Promise<number>(() => undefined),
   });
-  expect(stops).toMatchObject([{ atMs: 1_200, reason: { condition: quorumLost } }]);
+  expect(stops).toMatchObject([{ atMs: 1_200, reason: { message: expect.stringContaining('are survivable') } }]);
 });

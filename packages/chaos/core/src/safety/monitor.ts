@@ -5,12 +5,6 @@ import { type Circumstances, violationOf } from './judge-stop-condition.ts';
 /** A stop condition tripped, or could not be judged. */
 export class StoppedForSafety extends Error {
   override readonly name = 'StoppedForSafety';
-  readonly condition: StopCondition | undefined;
-
-  constructor(message: string, condition?: StopCondition) {
-    super(message);
-    this.condition = condition;
-  }
 }
 
 export interface MonitorOptions extends Omit<Circumstances, 'startMs' | 'nowMs'> {
@@ -76,13 +70,13 @@ async function watch(
         violationOf(condition, { ...options, startMs, nowMs }),
       );
     } catch (thrown) {
-      stop(new StoppedForSafety(`${condition.stop} could not be judged: ${messageOf(thrown)}`, condition));
+      stop(new StoppedForSafety(`${condition.stop} could not be judged: ${messageOf(thrown)}`));
       return;
     }
     if (signal.aborted) return;
     sinceMs = violation === null ? null : (sinceMs ?? nowMs);
     if (violation !== null && sinceMs !== null && nowMs - sinceMs >= toleratedMs) {
-      stop(new StoppedForSafety(violation, condition));
+      stop(new StoppedForSafety(violation));
     }
     options.onReading?.(condition, violation === null);
     if (signal.aborted) return;

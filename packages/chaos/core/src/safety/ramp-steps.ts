@@ -1,3 +1,4 @@
+import { uniqBy } from 'es-toolkit/array';
 import { countOf, type NodeSelection } from '../cluster/selection.ts';
 import { reachedBy, serviceIn, type Topology } from '../cluster/services.ts';
 import { onNodes } from '../experiment/radius.ts';
@@ -20,10 +21,9 @@ export function whyNoRamp({ rolls, links, data: { shape = 'apart' } }: Fault): s
 /** The steps that lead up to a schedule. A step has a schedule of one smaller fault for each kind and service. */
 export function rampSteps(full: Schedule, topology: Topology, intensity: number): readonly (readonly Schedule[])[] {
   const used = full.opportunities.filter(({ leftOut }) => leftOut === null);
-  const identities = used.map(({ entry }) =>
-    [entry.fault.name, ...reachedBy(entry.fault.nodes, topology.services ?? []).map(({ name }) => name)].join(),
+  const distinct = uniqBy(used, ({ entry: { fault } }) =>
+    [fault.name, ...reachedBy(fault.nodes, topology.services ?? []).map(({ name }) => name)].join(),
   );
-  const distinct = used.filter((_, place) => identities.indexOf(identities[place] ?? '') === place);
   if (distinct.length === 0) return [];
 
   return steps.map((step) =>

@@ -19,7 +19,7 @@ export const sources: Readonly<
 };
 
 const names = Object.keys(sources) as readonly Name[];
-const switches: ReadonlySet<Name> = new Set(['safetyChecks', 'autoRecovery', 'metricsCollection']);
+export const switches: ReadonlySet<Name> = new Set(['safetyChecks', 'autoRecovery', 'metricsCollection']);
 
 export interface SettingSources {
   /** Values of flags by the setting's name, as text: `{ failureRate: '0.2' }`. A bare `--duration` counts seconds. */

@@ -1,6 +1,7 @@
 import {
   type CaseResult,
   type ChaosTestResults,
+  type DirectedLink,
   type ExperimentResult,
   type FaultRecord,
   wasInjected,
@@ -14,14 +15,9 @@ export interface Tested {
   readonly experiments: readonly ExperimentResult[];
 }
 
-export interface Call {
-  readonly from: string;
-  readonly to: string;
-}
-
 export interface Topology {
   readonly services: readonly (Service & Tested)[];
-  readonly calls: readonly (Call & Tested)[];
+  readonly calls: readonly (DirectedLink & Tested)[];
 }
 
 /**
@@ -69,5 +65,5 @@ function victimOf({ fault, link }: CaseResult): string | undefined {
   return faultOfCallee.test(fault) ? link?.to : undefined;
 }
 
-const joins = ({ from, to }: Call, one: Service, other: Service): boolean =>
+const joins = ({ from, to }: DirectedLink, one: Service, other: Service): boolean =>
   one.nodes.includes(from) && other.nodes.includes(to);

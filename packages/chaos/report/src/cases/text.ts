@@ -1,5 +1,5 @@
 import type { CaseFinding, CaseStep, ExperimentResult } from '@qflow/core';
-import { fit, pad, widthOf, wrap } from '../console/width.ts';
+import { fit, hanging, pad, widthOf, wrap } from '../console/width.ts';
 import { coverageOf, outcomeWords } from './coverage.ts';
 
 /** Of a log, which has no width of its own. */
@@ -28,10 +28,7 @@ export function pictureOf(
     return wrap(textOf(step), column - 2).map((line) => `  ${line}`);
   };
   const label = Math.max(widthOf(comparedWith), 'found'.length) + 1;
-  const labelled = (name: string, text: string) =>
-    wrap(text, Math.max(LEAST_COLUMN, width - label - 3)).map(
-      (line, at) => `  ${pad(at === 0 ? `${name}:` : '', label)} ${line}`,
-    );
+  const labelled = (name: string, text: string) => hanging(`  ${pad(`${name}:`, label)} `, text, width);
   return [
     ...(hasTwo
       ? [

@@ -1,3 +1,5 @@
+import { sum as sumOf } from 'es-toolkit/math';
+
 /**
  * Wilcoxon's rank-sum test (Wilcoxon, 1945; Mann and Whitney, 1947), exact and one-sided: how likely `later` would hold values
  * as great as these if nothing had changed. Every split of the values into two such groups counts as equally likely, so that
@@ -6,7 +8,6 @@
 export function rankSumTest(before: readonly number[], later: readonly number[]): number {
   if (before.length === 0 || later.length === 0) return 1;
   const ranks = doubledRanks([...before, ...later]);
-  const sumOf = (some: readonly number[]) => some.reduce((sum, rank) => sum + rank, 0);
   const seen = sumOf(ranks.slice(before.length));
   const greatest = sumOf(ranks.toSorted((one, other) => other - one).slice(0, later.length));
 
@@ -30,7 +31,7 @@ export function signedRankTest(differences: readonly number[]): number {
   const told = differences.filter((difference) => difference !== 0);
   if (told.length === 0) return 1;
   const ranks = doubledRanks(told.map(Math.abs));
-  const all = ranks.reduce((sum, rank) => sum + rank, 0);
+  const all = sumOf(ranks);
   const positive = ranks.reduce((sum, rank, at) => (told[at]! > 0 ? sum + rank : sum), 0);
 
   const ways = new Float64Array(all + 1);

@@ -22,6 +22,7 @@ import { pathInRepository } from '@qflow/host';
 import type { Mask } from '@qflow/host/secrets';
 import { type AcceptEntry, formats, type ReportFormat } from '@qflow/report';
 import { applicationOf, type OwnSystem } from '@qflow/systems';
+import { pickBy } from 'es-toolkit/object';
 import { type Baseline, baselineOf } from '../baseline/read.ts';
 import { acceptancesOf, acceptRules, checkNamesOf, withExperiments } from '../configuration/accept.ts';
 import { openConfiguration } from '../configuration/document.ts';
@@ -317,9 +318,7 @@ function settingsOf(flags: RunFlags, variables: Io['environment'], file: Configu
   const asked = { failureRate, duration, intensity, blastRadius, safetyChecks, autoRecovery, metricsCollection };
   const given = Object.entries(asked).filter(([, value]) => value !== undefined);
 
-  const inFile: Record<string, unknown> = Object.fromEntries(
-    Object.entries(file).filter(([name]) => settingNames.includes(name)),
-  );
+  const inFile: Record<string, unknown> = pickBy(file, (_, name) => settingNames.includes(name));
   if (typeof file.duration === 'string') inFile.duration = parseDuration(file.duration, 'ms');
 
   return resolveSettings({

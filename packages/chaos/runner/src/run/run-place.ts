@@ -51,21 +51,14 @@ export function runPlace({ directory, hasProcesses, runId, maskLog }: RunPlaceOp
   };
 }
 
-interface Lines {
-  readonly path: string;
-  /** Never throws: what could not be written, `close` says. */
-  write(line: string): void;
-  /** @throws what the first failed write threw */
-  close(): void;
-}
-
 /** Appends lines to a file as they come. The system keeps them when this process dies. */
-function lines(path: string): Lines {
+function lines(path: string) {
   const file = openSync(path, 'a', 0o600);
   let failure: unknown;
   return {
     path,
-    write(line) {
+    /** Never throws: what could not be written, `close` says. */
+    write(line: string): void {
       if (failure !== undefined) return;
       try {
         const bytes = Buffer.from(`${line}\n`);
@@ -74,6 +67,7 @@ function lines(path: string): Lines {
         failure = thrown;
       }
     },
+    /** @throws what the first failed write threw */
     close() {
       closeSync(file);
       if (failure !== undefined) throw failure;

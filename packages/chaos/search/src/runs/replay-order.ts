@@ -14,7 +14,6 @@ export const orderOf = (file: RunFile, program: Program): RunOrder => ({
 });
 
 export interface Comparison {
-  readonly isSameVerdict: boolean;
   readonly isSameRun: boolean;
   /** Made by the program that replays it. */
   readonly isSameBuild: boolean;
@@ -41,7 +40,7 @@ export function comparison(recorded: RunFile, replayed: RunFile, program: Progra
       ? ''
       : '; the program is the same, so the run is not deterministic: please report it'
     : `; the program is another build (${named(program)}, recorded by ${named(recorded.program)})`;
-  return { isSameVerdict, isSameRun, isSameBuild, summary: `${said.join(', ')}${build}` };
+  return { isSameRun, isSameBuild, summary: `${said.join(', ')}${build}` };
 }
 
 const named = ({ version, build }: Program): string => `${version} ${build}`;

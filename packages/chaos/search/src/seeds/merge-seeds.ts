@@ -1,6 +1,5 @@
 import { basename, join } from 'node:path';
 import { type ChaosVerdict, exitCodeOf, groupBy } from '@qflow/core';
-import type { ReportFile } from '@qflow/report';
 import type { FoundShard, SeedsPart } from '@qflow/runner';
 import { shellWord } from '@qflow/runner/terminal';
 import { sum } from 'es-toolkit/math';
@@ -10,15 +9,8 @@ import { commonestFirst, worstFirst } from './tally.ts';
 type Shard = FoundShard<SeedsPart>;
 type Group = SeedsPart['document']['notPassed'][number];
 
-interface MergedSeeds {
-  readonly summary: string;
-  /** `seeds.json` comes last. */
-  readonly files: readonly ReportFile[];
-  readonly exitCode: number;
-}
-
-/** Sums up the shards of a range or a search. @param out the directory of the files, as commands are to name it */
-export function mergeSeeds(shards: readonly Shard[], incomplete: readonly string[], out: string): MergedSeeds {
+/** Sums up the shards of a range or a search, with `seeds.json` as the last file. @param out the directory of the files, as commands are to name it */
+export function mergeSeeds(shards: readonly Shard[], incomplete: readonly string[], out: string) {
   const documents = shards.map(({ part }) => part.document);
   const counted = (key: 'verdicts' | 'suffered' | 'marks') => addedUp(documents.map((document) => document[key]));
   const [verdicts, suffered, marks] = [counted('verdicts'), commonestFirst(counted('suffered')), counted('marks')];

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { ChaosVerdict, Mark } from '@qflow/core';
 import type { RunReport } from '@qflow/runner';
+import { sortBy } from 'es-toolkit/array';
 import { type Ending, Summary } from '../loop/summary.ts';
 import { sufferedIn } from './suffered.ts';
 
@@ -62,10 +63,8 @@ export class Tally extends Summary<RunReport> {
   }
 }
 
-export function commonestFirst(counts: ReadonlyMap<string, number>): ReadonlyMap<string, number> {
-  const byName = [...counts].sort(([one], [other]) => (one < other ? -1 : 1));
-  return new Map(byName.sort(([, one], [, other]) => other - one));
-}
+export const commonestFirst = (counts: ReadonlyMap<string, number>): ReadonlyMap<string, number> =>
+  new Map(sortBy([...counts], [([, count]) => -count, ([name]) => name]));
 
 /** Failures first, then what stayed open; the larger groups first. */
 export function worstFirst<Counted extends Omit<Group, 'first'>>(groups: readonly Counted[]): readonly Counted[] {

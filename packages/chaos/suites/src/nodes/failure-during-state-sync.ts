@@ -1,13 +1,7 @@
-import {
-  agreement,
-  completedOperations,
-  consistentVotes,
-  linearizable,
-  noLostWrites,
-  recovered,
-} from '@qflow/checkers';
+import { completedOperations, recovered } from '@qflow/checkers';
 import { at, experiment, register, relapse, seconds } from '@qflow/core';
 import { resumesSync, votesAgain } from '@qflow/plugin';
+import { registerSafety } from '../register-safety.ts';
 
 const anyNode = { role: 'any', count: 1 } as const;
 
@@ -34,11 +28,8 @@ export const failureDuringStateSync = experiment({
   ],
   recovery: { withinMs: seconds(10) },
   checks: [
-    linearizable({ budget: { steps: 10e6 } }),
-    // Also of the state that a node put together: its root is in the event.
-    agreement(),
-    consistentVotes(),
-    noLostWrites(),
+    // The nodes also agree on the state that one has put together: its root is in the event.
+    ...registerSafety(),
     votesAgain(),
     resumesSync(),
     recovered({ withinMs: seconds(3) }),

@@ -30,11 +30,6 @@ export class Behaviour {
   readonly #orders = new Set<string>();
   #events = 0;
 
-  /** Takes a line of the history. */
-  add(line: string): void {
-    this.note(JSON.parse(line));
-  }
-
   /** Takes an event of the history. */
   note(happened: HistoryEvent): void {
     this.#events += 1;

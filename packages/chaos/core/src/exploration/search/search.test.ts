@@ -95,9 +95,9 @@ test('an experiment begins with its own kept scenarios, but for outages that it 
 test('two runs are alike when the same events followed each other, about as often', () => {
   const run = (...events: readonly string[]): readonly string[] => {
     const behaviour = new Behaviour();
-    behaviour.add('{"type":"phase","phase":"harm","time":0}');
+    behaviour.note({ type: 'phase', phase: 'harm', time: 0, index: 0 });
     for (const [at, event] of events.entries()) {
-      behaviour.add(JSON.stringify({ type: 'event', node: `n${(at % 2) + 1}`, event, time: at }));
+      behaviour.note({ type: 'event', node: `n${(at % 2) + 1}`, event, time: at, index: at + 1, value: null });
     }
     return [...behaviour.features()].sort();
   };

@@ -1,4 +1,4 @@
-import type { RunConfiguration } from '../../experiment/configuration.ts';
+import type { EntryData, RunConfiguration } from '../../experiment/configuration.ts';
 import { fewestParts, firstThatShows, type Shows } from './delta-debugging.ts';
 import { simplerValues, simplest } from './simpler-values.ts';
 
@@ -15,9 +15,8 @@ export interface ShrinkRequest {
 
 export interface Shrunk {
   readonly configuration: RunConfiguration;
-  /** How many configurations were tried, and how many of them failed alike. */
+  /** How many configurations were tried. */
   readonly tried: number;
-  readonly kept: number;
   /** False where the time ran out before nothing more could be left out. */
   readonly isMinimal: boolean;
 }
@@ -31,7 +30,6 @@ export interface Shrunk {
 export async function shrink({ configuration, fails, isOver, atOnce = 1 }: ShrinkRequest): Promise<Shrunk> {
   const known = new Map<string, boolean>();
   let tried = 0;
-  let kept = 0;
   const shows = async (candidate: RunConfiguration): Promise<boolean> => {
     const key = JSON.stringify(candidate);
     const earlier = known.get(key);
@@ -39,7 +37,6 @@ export async function shrink({ configuration, fails, isOver, atOnce = 1 }: Shrin
     tried += 1;
     const failed = await fails(candidate);
     known.set(key, failed);
-    if (failed) kept += 1;
     return failed;
   };
   known.set(JSON.stringify(configuration), true);
@@ -49,25 +46,13 @@ export async function shrink({ configuration, fails, isOver, atOnce = 1 }: Shrin
   let before: RunConfiguration | null = null;
   while (before !== smallest && !isOver()) {
     before = smallest;
-    smallest = await fewerFaults(smallest, shows, isOver, atOnce);
+    const whole: RunConfiguration = smallest;
+    const withOnly = (entries: readonly EntryData[]) => ({ ...whole, timeline: [...entries] });
+    const fewest = await fewestParts(whole.timeline, (entries) => shows(withOnly(entries)), isOver, atOnce);
+    if (fewest.length < whole.timeline.length) smallest = withOnly(fewest);
     smallest = await simpler(smallest, shows, isOver, atOnce);
   }
-  return { configuration: smallest, tried, kept, isMinimal: before === smallest && !isOver() };
-}
-
-async function fewerFaults(
-  whole: RunConfiguration,
-  shows: Shows<RunConfiguration>,
-  isOver: () => boolean,
-  atOnce: number,
-): Promise<RunConfiguration> {
-  const timeline = await fewestParts(
-    whole.timeline,
-    (entries) => shows({ ...whole, timeline: [...entries] }),
-    isOver,
-    atOnce,
-  );
-  return timeline.length === whole.timeline.length ? whole : { ...whole, timeline: [...timeline] };
+  return { configuration: smallest, tried, isMinimal: before === smallest && !isOver() };
 }
 
 /** One pass over all that can be simpler: each step that still fails is taken, and the next made of what is left. */

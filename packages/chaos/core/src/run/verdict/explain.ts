@@ -1,4 +1,5 @@
 import type { Checker, Evidence } from '@qflow/checkers';
+import { pickBy } from 'es-toolkit/object';
 import { type CheckResult, checkResultSchema } from '../../result/result.ts';
 
 /** The part of a check that reports show. */
@@ -25,9 +26,4 @@ function adviceOf({ advice }: Explanation, { evidence }: CheckResult): string | 
 
 /** An untyped check may state anything, and a result that breaks its schema is not written. */
 const validOnly = (fields: Partial<CheckResult>): Partial<CheckResult> =>
-  Object.fromEntries(
-    Object.entries(fields).filter(
-      ([key, value]) =>
-        value !== undefined && checkResultSchema.shape[key as keyof CheckResult].safeParse(value).success,
-    ),
-  );
+  pickBy(fields, (value, key) => value !== undefined && checkResultSchema.shape[key].safeParse(value).success);

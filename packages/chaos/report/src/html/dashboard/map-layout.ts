@@ -1,4 +1,4 @@
-import type { Call } from '../../analysis/topology.ts';
+import type { DirectedLink } from '@qflow/core';
 
 /** Columns are centred, so a row may be a half. */
 export interface Slot {
@@ -11,14 +11,14 @@ export interface Layout {
   readonly rows: number;
   slotOf(service: string): Slot;
   /** From the caller to the callee, with a free slot in each column between them. */
-  routeOf(call: Call): readonly Slot[];
+  routeOf(call: DirectedLink): readonly Slot[];
 }
 
 /** Places callers left of their callees, in layers (Sugiyama, Tagawa and Toda, 1981, without the reordering). */
-export function layoutOf(services: readonly string[], calls: readonly Call[]): Layout {
+export function layoutOf(services: readonly string[], calls: readonly DirectedLink[]): Layout {
   const depths = depthsOf(services, calls);
   const depthOf = (service: string): number => depths.get(service) ?? 0;
-  const crossedBy = ({ from, to }: Call): readonly number[] => {
+  const crossedBy = ({ from, to }: DirectedLink): readonly number[] => {
     const distance = depthOf(to) - depthOf(from);
     return Array.from(
       { length: Math.abs(distance) - 1 },
@@ -31,7 +31,7 @@ export function layoutOf(services: readonly string[], calls: readonly Call[]): L
     ...calls.filter((call) => crossedBy(call).includes(column)),
   ]);
   const rows = Math.max(...columns.map(({ length }) => length));
-  const slot = (occupant: string | Call, column: number): Slot => {
+  const slot = (occupant: string | DirectedLink, column: number): Slot => {
     const occupants = columns[column] ?? [];
     return { column, row: occupants.indexOf(occupant) + (rows - occupants.length) / 2 };
   };
@@ -45,7 +45,7 @@ export function layoutOf(services: readonly string[], calls: readonly Call[]): L
 }
 
 /** The longest chain of callers above each service. A call that closes a cycle is not counted. */
-function depthsOf(services: readonly string[], calls: readonly Call[]): ReadonlyMap<string, number> {
+function depthsOf(services: readonly string[], calls: readonly DirectedLink[]): ReadonlyMap<string, number> {
   const visited = new Set<string>();
   const order: string[] = [];
   const visit = (service: string): void => {

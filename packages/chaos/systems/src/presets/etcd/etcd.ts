@@ -5,28 +5,24 @@ import { noMisplacedValues } from '../../system/misplaced.ts';
 import type { OwnSystem } from '../../system/own-system.ts';
 import type { NodePlace } from '../../system/place.ts';
 import { versionOf } from '../../system/program.ts';
-import { termsSchema, type WrittenTerms } from '../../system/terms.ts';
+import { termsSchema } from '../../system/terms.ts';
 import { clusterTarget } from '../cluster-target.ts';
 import { GatewayConnection } from './gateway.ts';
 import { etcdOperations } from './operations.ts';
-
-export interface EtcdOptions extends WrittenTerms {
-  /** How many nodes. Default 3. */
-  readonly nodes?: number;
-  /** `serializable` reads are answered by any node from what it has: quick, and maybe old. Default `linearizable`. */
-  readonly reads?: 'linearizable' | 'serializable';
-  /** Flags of etcd, without their dashes. */
-  readonly settings?: ServerSettings;
-}
 
 const nodesWanted = 'must be a whole number from 1 to 64';
 
 export const etcdSchema = z.strictObject({
   ...termsSchema.shape,
+  /** How many nodes. Default 3. */
   nodes: z.int(nodesWanted).min(1, nodesWanted).max(64, nodesWanted).optional(),
+  /** `serializable` reads are answered by any node from what it has: quick, and maybe old. Default `linearizable`. */
   reads: z.enum(['linearizable', 'serializable'], 'must be linearizable or serializable').optional(),
+  /** Flags of etcd, without their dashes. */
   settings: serverSettings(/^(name|config-file|initial-cluster.*|discovery.*|.*-dir|.*-urls)$/),
 });
+
+type EtcdOptions = z.input<typeof etcdSchema>;
 
 /** etcd, as Debian's package "etcd-server" installs it, with elections in half a second. */
 export function etcd({ nodes = 3, reads = 'linearizable', settings = {}, ...terms }: EtcdOptions = {}): OwnSystem {

@@ -8,21 +8,16 @@ import type { DatabaseNode, ServerCommand } from '../../database/options.ts';
 import { checkOptions, type ServerSettings, serverSettings } from '../../database/settings.ts';
 import type { OwnSystem } from '../../system/own-system.ts';
 import { versionOf } from '../../system/program.ts';
-import { termsSchema, type WrittenTerms } from '../../system/terms.ts';
+import { termsSchema } from '../../system/terms.ts';
 import type { Command } from '../preset.ts';
 import { causeOf, classify, isPrimary, operations, tables } from './operations.ts';
 import { fixedSettings, initialize, program, serverCommand } from './server.ts';
 
-export interface PostgresOptions extends WrittenTerms {
-  /** 2 adds a streaming standby. Default 1. */
-  readonly nodes?: 1 | 2;
-  /** As in postgresql.conf. Transactions run at `default_transaction_isolation`. */
-  readonly settings?: ServerSettings;
-}
-
 export const postgresSchema = z.strictObject({
   ...termsSchema.shape,
+  /** 2 adds a streaming standby. Default 1. */
   nodes: z.literal([1, 2], 'must be 1, or 2 for a primary with a standby').optional(),
+  /** As in postgresql.conf. Transactions run at `default_transaction_isolation`. */
   settings: serverSettings(new RegExp(`${fixedSettings.source}|^(primary.conninfo|hot.standby)$`, 'i')),
 });
 
@@ -35,7 +30,7 @@ const defaults = {
 const standbyDefaults = { wal_keep_size: '128MB', wal_retrieve_retry_interval: '200ms' };
 
 /** PostgreSQL, alone or with a standby that an operator promotes. */
-export function postgres(options: PostgresOptions = {}): OwnSystem {
+export function postgres(options: z.input<typeof postgresSchema> = {}): OwnSystem {
   checkOptions(postgresSchema, options);
   const { nodes = 1, settings = {}, ...terms } = options;
   if (nodes === 1 && settings.synchronous_standby_names) {
