@@ -35,8 +35,7 @@ export async function replay(file: string, flags: ReplayFlags, io: Io, known: Ca
 
 /** @throws Misuse when there is no such file, or it is no run that can be replayed */
 export function readRunFile(file: string, { workingDirectory }: Pick<Io, 'workingDirectory'>): RunFile {
-  const text = readNamedFile(file, workingDirectory, (why) => new Misuse(file, `${file}: ${why}`));
-  const recorded = parseRunFile(text, file);
+  const recorded = parseRunFile(readNamedFile(file, workingDirectory), file);
   if (recorded.environment !== 'simulation') {
     throw new Misuse(file, `${file}: runs on ${recorded.environment} do not replay; only simulated ones do`);
   }

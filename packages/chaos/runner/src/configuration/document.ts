@@ -3,7 +3,7 @@ import { Misuse } from '@qflow/core';
 import { type Document, isMap, isScalar, LineCounter, parseDocument, type YAMLParseError } from 'yaml';
 import { withTextAsTyped } from './as-typed.ts';
 import { marksIn } from './from-init.ts';
-import { readNamedFile } from './read-text.ts';
+import { readText } from './read-text.ts';
 
 /** Names and places in lists, from the whole file inwards. */
 export type Path = readonly (string | number)[];
@@ -27,10 +27,7 @@ export function openConfiguration(file: string, workingDirectory: string, label 
 
   const lines = new LineCounter();
   // The parser knows no lone CR, and would take such a file for one long comment.
-  const text = readNamedFile(file, workingDirectory, (why) => new Misuse(label, `${label} ${file}: ${why}`)).replace(
-    /\r(?!\n)/g,
-    '\n',
-  );
+  const text = readNamedFile(file, workingDirectory, label).replace(/\r(?!\n)/g, '\n');
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, merge: true });
   const place = (offset: number): string => {
     const { line, col } = lines.linePos(offset);
@@ -70,6 +67,19 @@ function toValue(document: Document.Parsed, file: string, text: string): unknown
     return withTextAsTyped(document, text) ?? {};
   } catch (thrown) {
     throw new Misuse(file, `${file}: ${thrown instanceof Error ? thrown.message : String(thrown)}`);
+  }
+}
+
+/** The text of a file that the user has named, with the flag `label` or as an argument. @throws Misuse */
+export function readNamedFile(file: string, workingDirectory: string, label?: string): string {
+  try {
+    return readText(file, workingDirectory);
+  } catch (thrown) {
+    if (thrown instanceof Misuse) throw thrown;
+    const { code } = thrown as NodeJS.ErrnoException;
+    const why = { ENOENT: 'there is no such file', EACCES: 'no permission to read it', EISDIR: 'it is a directory' };
+    const named = [label, file].filter((word) => word !== undefined).join(' ');
+    throw new Misuse(label ?? file, `${named}: ${why[code as keyof typeof why] ?? String(thrown)}`);
   }
 }
 

@@ -14,15 +14,3 @@ export function decodeUtf8(bytes: Uint8Array, file: string): string {
 /** The text of a user's file. @throws Misuse for bytes that are no UTF-8, and the errors of the file system */
 export const readText = (file: string, directory: string): string =>
   decodeUtf8(readFileSync(resolve(directory, file)), file);
-
-/** The text of a file that the user has named. `refusal` words the error for one that cannot be read. */
-export function readNamedFile(file: string, directory: string, refusal: (why: string) => Misuse): string {
-  try {
-    return readText(file, directory);
-  } catch (thrown) {
-    if (thrown instanceof Misuse) throw thrown;
-    const { code } = thrown as NodeJS.ErrnoException;
-    const why = { ENOENT: 'there is no such file', EACCES: 'no permission to read it', EISDIR: 'it is a directory' };
-    throw refusal(why[code as keyof typeof why] ?? String(thrown));
-  }
-}
