@@ -2,7 +2,7 @@ export { noteOnUpgrade } from './baseline/migrate.ts';
 export { baselineOf } from './baseline/read.ts';
 export { updateBaseline } from './baseline/update.ts';
 export { acceptRules } from './configuration/accept.ts';
-export { openConfiguration } from './configuration/document.ts';
+export { openConfiguration, readNamedFile } from './configuration/document.ts';
 export type { Victims, WrittenEntry, WrittenExperiment } from './configuration/experiments.ts';
 export { extending, isInvariant, isListed, type Scope, sizeOf } from './configuration/extending.ts';
 export { applicationSuites, MARK, marksIn } from './configuration/from-init.ts';

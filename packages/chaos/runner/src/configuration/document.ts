@@ -27,7 +27,7 @@ export function openConfiguration(file: string, workingDirectory: string, label 
 
   const lines = new LineCounter();
   // The parser knows no lone CR, and would take such a file for one long comment.
-  const text = textOf(file, workingDirectory, label).replace(/\r(?!\n)/g, '\n');
+  const text = readNamedFile(file, workingDirectory, label).replace(/\r(?!\n)/g, '\n');
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, merge: true });
   const place = (offset: number): string => {
     const { line, col } = lines.linePos(offset);
@@ -70,14 +70,16 @@ function toValue(document: Document.Parsed, file: string, text: string): unknown
   }
 }
 
-function textOf(file: string, workingDirectory: string, label: string): string {
+/** The text of a file that the user has named, with the flag `label` or as an argument. @throws Misuse */
+export function readNamedFile(file: string, workingDirectory: string, label?: string): string {
   try {
     return readText(file, workingDirectory);
   } catch (thrown) {
     if (thrown instanceof Misuse) throw thrown;
     const { code } = thrown as NodeJS.ErrnoException;
     const why = { ENOENT: 'there is no such file', EACCES: 'no permission to read it', EISDIR: 'it is a directory' };
-    throw new Misuse(label, `${label} ${file}: ${why[code as keyof typeof why] ?? String(thrown)}`);
+    const named = [label, file].filter((word) => word !== undefined).join(' ');
+    throw new Misuse(label ?? file, `${named}: ${why[code as keyof typeof why] ?? String(thrown)}`);
   }
 }
 
