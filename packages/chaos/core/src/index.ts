@@ -97,6 +97,7 @@ export type {
   InProcessNode,
   Listening,
   LogRecord,
+  MessageProbe,
   MessageProbes,
   MessageRule,
   MessagesProbed,
