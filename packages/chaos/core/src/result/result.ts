@@ -186,6 +186,8 @@ export const detailSchema = z.strictObject({
   verdict: verdictSchema,
   /** One sentence; for a pass, what was shown. */
   reason: z.string(),
+  /** The reason without its particulars, where no check has failed: the name of an undecided check, or the kind of obstacle. */
+  cause: z.string().optional(),
   seed: z.number(),
   /** Digest over all events of a simulated run; null on real processes, which do not replay. */
   fingerprint: z.string().nullable(),

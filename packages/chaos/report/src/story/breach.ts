@@ -22,31 +22,33 @@ export function breachesOf(detail: ExperimentResult): readonly Breach[] {
       const steps = stepsIn(check, detail);
       const ends = steps.map(({ fromMs, toMs }) => toMs ?? fromMs);
       const atMs = ends.length === 0 ? null : Math.max(...ends);
-      return { check, sentence: sentenceOf(check, steps, detail), steps, atMs };
+      const sentence = (isUnexplained(check) && contradiction(steps)) || sentenceOf(check, detail);
+      return { check, sentence, steps, atMs };
     })
     .sort((one, other) => (one.atMs ?? Number.MAX_VALUE) - (other.atMs ?? Number.MAX_VALUE));
 }
 
-function sentenceOf({ reason, evidence }: CheckResult, steps: readonly Step[], { faults }: ExperimentResult): string {
+/** The reason of a check, where some parts that its evidence names are worded anew. */
+function sentenceOf({ reason, evidence }: CheckResult, { faults }: ExperimentResult): string {
   if (reason === undefined) return 'it does not hold, and no reason was given';
-  const told = reason.startsWith('no order of the operations') ? contradiction(steps) : undefined;
-  if (told !== undefined) return told;
-  const inWords = reason
+  let sentence = reason;
+  for (const { f, phase, value, madeProgress, summary } of evidence.map(Object)) {
     // What became of the system afterwards is told by itself.
-    .replace(/; the system made no progress.*?(?=\. |$)/, '')
-    .replace(/^after "([^"]+)" (proved|healed)/, (_, fault, phase) => {
-      const wording = faults.find((record) => record.fault === fault)?.wording;
-      const harm = harmDone({ wording, nodes: nodesIn(evidence), description: fault });
-      return phase === 'proved' ? `after ${harm}` : `after it was healed that ${harm}`;
-    });
-  return readable(inWords);
+    if (madeProgress === false) sentence = sentence.replace(`; the system ${summary}`, '');
+    if (phase !== 'proved' && phase !== 'healed') continue;
+    const wording = faults.find(({ fault }) => fault === f)?.wording;
+    const nodes = Array.isArray(value?.nodes) ? value.nodes.map(String) : [];
+    const harm = harmDone({ wording, nodes, description: f });
+    const moment = phase === 'proved' ? `after ${harm}` : `after it was healed that ${harm}`;
+    sentence = sentence.replace(`after "${f}" ${phase}`, () => moment);
+  }
+  return readable(sentence);
 }
 
-/** Whom the fault event among the evidence names. */
-function nodesIn(evidence: readonly unknown[]): string[] {
-  const faultEvents = evidence as readonly { readonly value?: { readonly nodes?: unknown } | null }[];
-  const nodes = faultEvents.map((line) => line?.value?.nodes).find(Array.isArray);
-  return (nodes ?? []).map(String);
+/** The checker has blamed no single read. It would have put that read first, ahead of the order of the history. */
+function isUnexplained({ name, evidence }: CheckResult): boolean {
+  const indices = evidence.flatMap((line): number | [] => Object(line).index ?? []);
+  return name === 'linearizable' && indices.every((index) => index >= (indices[0] ?? 0));
 }
 
 /** An answer that another one rules out, which was given before anybody had asked for it. */

@@ -25,6 +25,17 @@ test('a stale read is told as harm, what clients saw, and what came back', () =>
   expect(breaches.map(({ check }) => check.name)).toEqual(['linearizable', 'refuses-without-quorum']);
 });
 
+test('a read that the checker has blamed keeps the words of the checker', () => {
+  const [check] = staleRead.checks.filter(({ name }) => name === 'linearizable');
+  const blamed = {
+    ...check!,
+    reason: 'the read found "v194", which nobody wrote',
+    evidence: check!.evidence.toReversed(),
+  };
+
+  expect(storyOf({ ...staleRead, checks: [blamed] }).seen).toContain('which nobody wrote');
+});
+
 const breaking = (
   name: string,
   reason: string,

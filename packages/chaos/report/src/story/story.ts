@@ -1,4 +1,4 @@
-import type { CheckResult, ExperimentResult } from '@qflow/core';
+import type { CheckResult, ExperimentResult, OutputEnd } from '@qflow/core';
 import { caseCounts } from '../cases/coverage.ts';
 import { afterwards, isExit } from './afterwards.ts';
 import { type Breach, breachesOf } from './breach.ts';
@@ -14,9 +14,6 @@ export interface Story {
   /** Everything that broke, what showed first at the front. */
   readonly breaches: readonly Breach[];
 }
-
-/** The experiment's reason names the file. In the story it would hide the moment. */
-const logPath = / \(\/[^()]+\.(err|out)\)$/;
 
 export function storyOf(detail: ExperimentResult): Story {
   const breaches = breachesOf(detail);
@@ -49,16 +46,20 @@ export function seenIn(breach: Breach, detail: ExperimentResult): string {
       breach.check.reason ?? '',
       detail.cases.flatMap(({ link }) => [link?.from, link?.to]),
     );
-  const seen = `${breach.sentence.replace(logPath, '')}${momentOf(breach, detail)}`;
-  // A breach is retold from its evidence, which would drop the key that changes a default.
-  const [hint = ''] = / \([^()]*promises\.[^()]*\)$/.exec(breach.check.reason ?? '') ?? [];
-  return sentence(seen.includes(hint) ? seen : `${seen}${hint}`, nodesIn(detail));
+  return sentence(`${withoutLogFiles(breach)}${momentOf(breach, detail)}`, nodesIn(detail));
 }
 
-function momentOf({ check, steps, atMs, sentence: told }: Breach, { faults, configuration }: ExperimentResult): string {
+/** The experiment's reason names the log of a process that has exited. In the story that would hide the moment. */
+function withoutLogFiles({ check, sentence: told }: Breach): string {
+  const ends = check.evidence.flatMap((line): OutputEnd[] => Object(Object(line).value).output ?? []);
+  return ends.reduce((text, { file }) => text.replace(` (${file})`, ''), told);
+}
+
+function momentOf({ check, steps, atMs }: Breach, { faults, configuration }: ExperimentResult): string {
   const [step] = steps;
-  // Some checks say it themselves.
-  if (atMs === null || told.includes(' after the start')) return '';
+  // The size of a loss names its nearest fault.
+  const isLoss = check.evidence.some((line) => 'lostWrites' in Object(line));
+  if (atMs === null || (isLoss && faults.some(({ proof }) => proof.proved))) return '';
   // An invariant is looked at long after it broke, and says by itself whether it needed a fault.
   if (check.name === 'invariant') return '';
   // The evidence of other checks may end before the violation does, and a generated scenario has conditions beside its faults.

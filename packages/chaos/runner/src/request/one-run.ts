@@ -56,6 +56,8 @@ export interface RunOrder {
 export interface RunReport {
   readonly file: RunFile;
   readonly failure: FailureKind | null;
+  /** See `cause` of a result. */
+  readonly cause?: string | undefined;
   readonly failsAlike: boolean;
   readonly checks: readonly Pick<ExperimentResult['checks'][number], 'name' | 'verdict'>[];
   /** The share of operations that were served; null where nobody knows. */
@@ -101,6 +103,7 @@ export async function oneRun(order: RunOrder, catalogues: Catalogues, signal?: A
   return {
     file: fileOf(order, experiment, target, result),
     failure: failureOf(result),
+    cause: result.cause,
     failsAlike: alike !== undefined && failsAlike(alike, result),
     checks: result.checks.map(({ name, verdict }) => ({ name, verdict })),
     availability: result.metrics.availability?.value ?? null,

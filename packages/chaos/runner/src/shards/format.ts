@@ -1,4 +1,4 @@
-import { resultSchema, verdictSchema } from '@qflow/core';
+import { rerunSchema, resultSchema, verdictSchema } from '@qflow/core';
 import * as z from 'zod';
 import { MAX_SHARDS } from '../request/shard.ts';
 
@@ -22,7 +22,15 @@ const seedsSchema = z.looseObject({
       outcome: z.looseObject({ reason: z.string() }),
       replay: z.string(),
       file: failureFile.exactOptional(),
-      shrunk: z.object({ file: failureFile, lines: z.array(z.string()).readonly() }).exactOptional(),
+      flags: z.string().exactOptional(),
+      replaysFile: z.boolean().exactOptional(),
+      shrunk: z
+        .object({
+          file: failureFile,
+          lines: z.array(z.string()).min(1).readonly(),
+          comparison: z.string().default('as in its shard'),
+        })
+        .exactOptional(),
     }),
   ),
   regressions: z
@@ -59,6 +67,7 @@ const searchPart = seedsPart.pick({ isCutShort: true, hasResidue: true }).extend
         reason: z.string(),
         runs: z.array(z.string()).readonly(),
         again: z.string(),
+        rerun: rerunSchema.exactOptional(),
         file: findingFile.exactOptional(),
       }),
     ),

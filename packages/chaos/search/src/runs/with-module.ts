@@ -25,12 +25,15 @@ export function moduleFor({ target: { name } }: RunFile, said: string | undefine
   return { name, path: resolve(workingDirectory, said) };
 }
 
-/** The command that repeats the run in this journal. */
-export function replayOf(journal: string, catalogues: Catalogues, workingDirectory: string): string {
+/** The flags that load the user's target and plugins again, each after a space. */
+export function replayFlagsOf(catalogues: Catalogues, workingDirectory: string): string {
   const { module } = catalogues;
   const flag = module === undefined ? '' : ` --target ${shellWord(shownPath(module.path, workingDirectory))}`;
-  return `qflow-chaos replay ${shellWord(shownPath(journal, workingDirectory))}${flag}${configFlag(catalogues, workingDirectory)}`;
+  return flag + configFlag(catalogues, workingDirectory);
 }
+
+/** The command that repeats the run in this journal. */
+export const replayOf = (journal: string, flags: string): string => `qflow-chaos replay ${shellWord(journal)}${flags}`;
 
 /** The flag that loads the same plugins again, after a space; empty without plugins. */
 export const configFlag = ({ config }: Catalogues, workingDirectory: string): string =>

@@ -1,4 +1,4 @@
-import { failedChecks, Misuse } from '@qflow/core';
+import { failedChecks, Misuse, printRerun, type Rerun } from '@qflow/core';
 import { describeScenario, type Scenario } from './scenario.ts';
 import type { Run, Session } from './session.ts';
 import { shrink } from './shrink.ts';
@@ -12,6 +12,8 @@ export interface Finding {
   readonly again: string;
   readonly faults?: string;
   readonly file?: string;
+  /** `again` as data, where it runs that file. */
+  readonly rerun?: Rerun;
   /** Of fresh runs of the saved experiment. */
   readonly repeats?: { readonly failed: number; readonly of: number };
 }
@@ -66,6 +68,6 @@ export async function findingOf(
   const words = check.toLowerCase().match(/[a-z]+/g) ?? ['failure'];
   const name = [...words, number].join('-');
   const file = `failures/${name}.yaml`;
-  const again = session.save(smallest, `found/${name}`, file, [reason, describeRepeats({ repeats })]);
-  return { ...finding, reason, faults: describeScenario(smallest), file, repeats, again };
+  const rerun = session.save(smallest, `found/${name}`, file, [reason, describeRepeats({ repeats })]);
+  return { ...finding, reason, faults: describeScenario(smallest), file, repeats, rerun, again: printRerun(rerun) };
 }

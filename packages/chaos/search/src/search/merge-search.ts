@@ -1,8 +1,7 @@
 import { join } from 'node:path';
-import { exitCodeOf } from '@qflow/core';
+import { exitCodeOf, printRerun } from '@qflow/core';
 import type { FoundShard, SearchPart } from '@qflow/runner';
 import { searchFile } from '@qflow/runner/results';
-import { shellWord } from '@qflow/runner/terminal';
 import { countBy } from 'es-toolkit/array';
 import { verdictsOf } from '../loop/summary.ts';
 
@@ -18,8 +17,8 @@ export function mergeSearch(shards: readonly FoundShard<SearchPart>[], gaps: rea
       if (!findings.has(key) && found.file !== undefined) {
         const name = found.file.replace(/\.yaml$/, `-shard-${index}.yaml`);
         files.push({ name, content: part.files[found.file] ?? '' });
-        const again = `qflow-chaos run ${shellWord(join(shown, name))}${found.again.slice(found.again.indexOf(' --env '))}`;
-        Object.assign(finding, { file: name, again });
+        const rerun = found.rerun && { ...found.rerun, experiments: [join(shown, name)] };
+        Object.assign(finding, { file: name }, rerun && { rerun, again: printRerun(rerun) });
       }
       findings.set(key, { ...finding, runs: [...finding.runs, ...found.runs] });
     }

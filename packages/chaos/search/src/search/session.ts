@@ -89,15 +89,17 @@ export class Session {
     return { scenario, result, signals: observer.signals };
   }
 
-  /** Writes a scenario as an experiment in YAML. Returns the command that runs it. */
-  save(scenario: Scenario, name: string, file: string, remarks: readonly string[] = []): string {
-    const command = printRerun(this.#rerun(this.shown(file), scenario.seed));
+  /** Writes a scenario as an experiment in YAML. Returns the command that runs it, as data. */
+  save(scenario: Scenario, name: string, file: string, remarks: readonly string[] = []): Rerun {
+    const rerun = this.#rerun(this.shown(file), scenario.seed);
     const document = new Document(writtenOf(scenario, name), { aliasDuplicateObjects: false });
     const timeline = document.get('timeline') ?? document.getIn(['configuration', 'timeline']);
     for (const entry of isSeq(timeline) ? timeline.items : []) if (isCollection(entry)) entry.flow = true;
-    document.commentBefore = [...remarks, command].map((line) => ` ${line.replace(/[\s\p{Cc}]+/gu, ' ')}`).join('\n');
+    document.commentBefore = [...remarks, printRerun(rerun)]
+      .map((line) => ` ${line.replace(/[\s\p{Cc}]+/gu, ' ')}`)
+      .join('\n');
     this.directory.write({ name: file, content: this.request.mask.ownText(document.toString({ lineWidth: 0 })) });
-    return command;
+    return rerun;
   }
 
   shown(file: string): string {

@@ -3,7 +3,8 @@ import type { RunOrder, RunReport } from '@qflow/runner';
 
 /** A run that did not come to its end has shown nothing. */
 export function lostReport(order: RunOrder, thrown: unknown): RunReport {
-  const reason = `the run was lost: ${thrown instanceof Error ? thrown.message : String(thrown)}`;
+  const cause = 'the run was lost';
+  const reason = `${cause}: ${thrown instanceof Error ? thrown.message : String(thrown)}`;
   return {
     file: {
       format: runFileFormat,
@@ -20,6 +21,7 @@ export function lostReport(order: RunOrder, thrown: unknown): RunReport {
       outcome: { verdict: 'inconclusive', reason, failedChecks: [], fingerprint: null },
     },
     failure: null,
+    cause,
     failsAlike: false,
     checks: [],
     availability: null,

@@ -1,9 +1,10 @@
 import { basename, join } from 'node:path';
 import { type ChaosVerdict, exitCodeOf, groupBy } from '@qflow/core';
 import type { FoundShard, SeedsPart } from '@qflow/runner';
-import { shellWord } from '@qflow/runner/terminal';
 import { sum } from 'es-toolkit/math';
+import { replayOf } from '../runs/with-module.ts';
 import { printed, printedRegressions } from './print.ts';
+import { replayLine } from './saved.ts';
 import { commonestFirst, worstFirst } from './tally.ts';
 
 type Shard = FoundShard<SeedsPart>;
@@ -65,18 +66,20 @@ const mergedName = ({ index }: Shard, file: string): string => join('failures', 
 
 /** Their journals and replay commands lead into the merged directory. */
 function groupsOf(shard: Shard, out: string): readonly Group[] {
-  const redirected = (line: string, file: string): string =>
-    line.replace(/(?<=qflow-chaos replay ).*?\.json'?(?= |$)/, () => shellWord(join(out, mergedName(shard, file))));
-  return shard.part.document.notPassed.map(({ file, shrunk, ...group }) => ({
-    ...group,
-    ...(file && { file: mergedName(shard, file), replay: redirected(group.replay, file) }),
-    ...(shrunk && {
-      shrunk: {
-        file: mergedName(shard, shrunk.file),
-        lines: shrunk.lines.map((line) => redirected(line, shrunk.file)),
-      },
-    }),
-  }));
+  return shard.part.document.notPassed.map(({ file, shrunk, ...group }) => {
+    const replayFor = (journal: string): string => replayOf(join(out, mergedName(shard, journal)), group.flags ?? '');
+    return {
+      ...group,
+      ...(file && { file: mergedName(shard, file), replay: group.replaysFile ? replayFor(file) : group.replay }),
+      ...(shrunk && {
+        shrunk: {
+          ...shrunk,
+          file: mergedName(shard, shrunk.file),
+          lines: shrunk.lines.with(-1, replayLine(replayFor(shrunk.file), shrunk.comparison)),
+        },
+      }),
+    };
+  });
 }
 
 /** One group for each cause, with its smallest seed. */

@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { Halted, type KillSwitch, misfit, printRunFile, type RunFile } from '@qflow/core';
 import type { Admitted, Catalogues, RunOrder, RunReport, RunRequest } from '@qflow/runner';
 import { listen, nameOf, replayCommand, thisProgram, writeShard } from '@qflow/runner';
-import { Unwritten } from '@qflow/runner/results';
+import { shownPath, Unwritten } from '@qflow/runner/results';
 import type { Io } from '@qflow/runner/terminal';
 import { type Executor, runAll } from '../loop/loop.ts';
 import { writeSummary } from '../loop/summary.ts';
 import { type Runs, runsInPlace } from '../runs/runs.ts';
 import { runsInThreads } from '../runs/threads.ts';
-import { configFlag, replayOf, withModule } from '../runs/with-module.ts';
+import { configFlag, replayFlagsOf, replayOf, withModule } from '../runs/with-module.ts';
 import { documentOf } from './document.ts';
 import { lostReport } from './lost-report.ts';
 import { printed, printedRegressions } from './print.ts';
@@ -179,10 +179,11 @@ function keep(
   const named = `${file.experiment.replace('/', '-')}-${file.seed}`;
   // Search takes a seed again.
   const name = join('failures', `${command === null ? `${named}-${number}` : named}.json`);
-  const replay = command ?? replayOf(join(directory.path, name), catalogues, workingDirectory);
+  const flags = replayFlagsOf(catalogues, workingDirectory);
+  const replay = command ?? replayOf(shownPath(join(directory.path, name), workingDirectory), flags);
   try {
     directory.write({ name, content: printRunFile(file) });
-    return { replay, file: name };
+    return { replay, file: name, flags, replaysFile: command === null };
   } catch (thrown) {
     sayUnwritten(say)(thrown);
     return { replay };

@@ -2,12 +2,12 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseRunFile, printRunFile, type RunFile, TERMINATES } from '@qflow/core';
 import { type Catalogues, describeSize, type Program, type RunReport } from '@qflow/runner';
-import type { RunDirectory } from '@qflow/runner/results';
+import { type RunDirectory, shownPath } from '@qflow/runner/results';
 import { comparison, orderOf } from '../runs/replay-order.ts';
 import type { Runs } from '../runs/runs.ts';
 import { shrinkRun } from '../runs/shrink-run.ts';
-import { replayOf } from '../runs/with-module.ts';
-import type { Saved } from './saved.ts';
+import { replayFlagsOf, replayOf } from '../runs/with-module.ts';
+import { replayLine, type Saved } from './saved.ts';
 import type { Group } from './tally.ts';
 
 export interface Shrinking {
@@ -25,13 +25,14 @@ export interface Shrinking {
 /** Shrinks the first run of every distinct failure, side by side, and adds what came of it to `saved`. */
 export async function shrinkAndSave(saved: Map<Group, Saved>, shrinking: Shrinking): Promise<void> {
   await Promise.all(
-    [...saved].map(async ([group, { replay, file }]) => {
+    [...saved].map(async ([group, kept]) => {
+      const { file } = kept;
       const { failure } = group.first;
       if (failure === null || file === undefined || shrinking.signal.aborted) return;
       // Each attempt would use up the limit of an endless run, and the stack names the place.
       if (failure.failed === TERMINATES) return;
       const shrunk = await shrinkOne({ ...group.first, failure }, file, shrinking);
-      if (shrunk !== null) saved.set(group, { replay, file, shrunk });
+      if (shrunk !== null) saved.set(group, { ...kept, shrunk });
     }),
   );
 }
@@ -52,13 +53,16 @@ export async function shrinkOne(
   directory.write({ name, content: printRunFile(shrunk.file) });
   const written = join(directory.path, name);
   const again = await runs.run(orderOf(read(written), program));
+  const { summary } = comparison(shrunk.file, again.file, program);
+  const replay = replayOf(shownPath(written, workingDirectory), replayFlagsOf(catalogues, workingDirectory));
   return {
     file: name,
+    comparison: summary,
     lines: [
       `shrunk from ${describeSize(shrunk.before)}`,
       `         to ${describeSize(shrunk.file.configuration ?? shrunk.before)}`,
       `            in ${shrunk.tried} runs${shrunk.isMinimal ? '; nothing more can be left out' : '; the time was over before all was tried'}`,
-      `replay: ${replayOf(written, catalogues, workingDirectory)} (${comparison(shrunk.file, again.file, program).summary})`,
+      replayLine(replay, summary),
     ],
   };
 }

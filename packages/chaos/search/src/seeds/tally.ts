@@ -83,4 +83,4 @@ function endingOf(report: RunReport): Ending {
 }
 
 /** What stands before the particulars: a check's name, or the kind of obstacle. */
-const causeOf = ({ failure, file }: RunReport): string => failure?.failed ?? file.outcome.reason.split(':')[0]!;
+const causeOf = ({ failure, cause, file }: RunReport): string => failure?.failed ?? cause ?? file.outcome.reason;

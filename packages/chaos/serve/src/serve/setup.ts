@@ -31,7 +31,7 @@ export async function readSetup(
   const file = readConfiguration(config, io.workingDirectory, io.environment);
   const request = await resolveRequest([], { config }, io, catalogues);
   const { experiments, obstacles } = request.wantsAll ? await fitting(request) : { ...request, obstacles: [] };
-  if (experiments.length === 0) throw new Misuse(config, `${config}: no experiment can run: ${obstacles[0]}`);
+  if (experiments.length === 0) throw new Misuse(config, `${config}: no experiment can run: ${obstacles[0]?.reason}`);
   const offered = experiments.map(({ name }) => name);
 
   const schedules = (file.schedules ?? []).map((written, index) =>

@@ -181,9 +181,9 @@ export function neverDeployed(
     starvation: null,
     cut: thrown ?? new Error('unknown'),
   });
-  const reason =
-    judgement.verdict === 'inconclusive' ? `the cluster did not start: ${messageOf(thrown)}` : judgement.reason;
-  const outcome = unharmed({ ...identity(request), ...judgement, reason }, request.settings);
+  const cause = 'the cluster did not start';
+  const why = judgement.verdict === 'inconclusive' && { cause, reason: `${cause}: ${messageOf(thrown)}` };
+  const outcome = unharmed({ ...identity(request), ...judgement, ...why }, request.settings);
   return { ...outcome, detail: { ...outcome.detail, checks: [...explained(judgement.checks, frameworkChecks(null))] } };
 }
 

@@ -1,4 +1,5 @@
 import { type Checker, FINAL_READS, type History, isNodeEvent, isPhase } from '@qflow/checkers';
+import { pick } from 'es-toolkit/object';
 import { messageOf } from '../../cluster/bounded.ts';
 import type { ResidueFinding } from '../../cluster/residue.ts';
 import type { NodeDidNotStart } from '../../cluster/starting.ts';
@@ -81,6 +82,7 @@ export interface Findings {
 export interface Judgement {
   readonly verdict: Exclude<ChaosVerdict, 'not-runnable'>;
   readonly reason: string;
+  readonly cause?: string;
   readonly checks: readonly CheckResult[];
   readonly withoutFindings?: Pick<Judgement, 'verdict' | 'reason'>;
   /** Failed checks that decide nothing, and are not among `checks`. */
@@ -143,9 +145,11 @@ export function judge(findings: Findings): Judgement {
     .filter(({ onlyWarns }) => onlyWarns !== true)
     .map((check) => (findings.accepted?.hasWholeCheck(check.name) ? { ...check, isSpare: true } : check));
   const unfailed = deciding.filter(({ verdict }) => verdict !== 'fail');
+  const withoutFindings =
+    unfailed.length < deciding.length && pick(verdictOf(unfailed, findings), ['verdict', 'reason']);
   return {
     ...verdictOf(deciding, findings),
-    ...(unfailed.length < deciding.length && { withoutFindings: verdictOf(unfailed, findings) }),
+    ...(withoutFindings && { withoutFindings }),
     checks: deciding.map(resultOf),
     ...(warnings.length > 0 && { warnings: warnings.map(resultOf) }),
     ...(accepted.length > 0 && { accepted: accepted.map((one) => ({ ...resultOf(one), why: one.why })) }),
@@ -155,12 +159,13 @@ export function judge(findings: Findings): Judgement {
 const resultOf = ({ isTimed, isSized, isFinal, isSpare, isUnmet, onlyWarns, ...check }: Judged): CheckResult => check;
 
 /** No check counts. A safety stop may be the cause, since the watchdog ends file servers, or the consequence. */
-function onBrokenDisk(why: string, { cut }: Findings): Pick<Judgement, 'verdict' | 'reason'> {
+function onBrokenDisk(why: string, { cut }: Findings): Outcome {
   if (cut instanceof Interrupted || cut instanceof Halted) return { verdict: 'aborted', reason: cut.message };
-  return open(cut instanceof StoppedForSafety ? `${why}; stopped for safety: ${cut.message}` : why);
+  const reason = cut instanceof StoppedForSafety ? `${why}; stopped for safety: ${cut.message}` : why;
+  return { verdict: 'inconclusive', cause: 'a broken disk', reason };
 }
 
-function verdictOf(judged: readonly Judged[], findings: Findings): Pick<Judgement, 'verdict' | 'reason'> {
+function verdictOf(judged: readonly Judged[], findings: Findings): Outcome {
   const { residue, cut, isControlRun, experiment } = findings;
   const asked = findings.faults.filter(({ isAuxiliary }) => isAuxiliary !== true);
   const proved = asked.filter(({ proof }) => proof.proved);
@@ -172,32 +177,32 @@ function verdictOf(judged: readonly Judged[], findings: Findings): Pick<Judgemen
   if (failed !== undefined) return { verdict: 'fail', reason: `${failed.name}: ${failed.reason}` };
   const [left] = residue;
   if (left !== undefined && findings.lost !== undefined)
-    return open(`${messageOf(findings.lost)}; something may be left behind: ${left.what}`);
-  if (left !== undefined) return { verdict: 'fail', reason: `something was left behind: ${left.what}` };
+    return open(`${messageOf(findings.lost)}; something may be left behind`, left.what);
+  if (left !== undefined) return because('fail', 'something was left behind', left.what);
 
-  if (cut instanceof StoppedForSafety) return { verdict: 'aborted', reason: `stopped for safety: ${cut.message}` };
-  if (cut instanceof Halted) return { verdict: 'aborted', reason: `stopped for safety: ${cut.message}` };
+  if (cut instanceof StoppedForSafety || cut instanceof Halted)
+    return because('aborted', 'stopped for safety', cut.message);
   if (cut instanceof Interrupted) return { verdict: 'aborted', reason: cut.message };
   if (cut instanceof NotSteady) {
     const why = findings.starvation === null ? '' : ` (the host was starved: ${findings.starvation})`;
-    return open(`no steady state: ${cut.message}${why}`);
+    return open('no steady state', `${cut.message}${why}`);
   }
-  if (cut !== undefined) return { verdict: 'inconclusive', reason: `the run was cut short: ${messageOf(cut)}` };
+  if (cut !== undefined) return open('the run was cut short', messageOf(cut));
 
   const unproved = faults.find(({ proof }) => !proof.proved);
   if (unproved !== undefined) {
-    return open(`a fault was not verified: ${unproved.description}: ${unproved.proof.reason}`);
+    return open('a fault was not verified', `${unproved.description}: ${unproved.proof.reason}`);
   }
   const unhealed = faults.find(({ healed }) => !healed.proved);
   if (unhealed !== undefined) {
-    return open(`the removal of a fault was not verified: ${unhealed.description}: ${unhealed.healed.reason}`);
+    return open('the removal of a fault was not verified', `${unhealed.description}: ${unhealed.healed.reason}`);
   }
   // Without harm there is nothing to recover from, so nothing to time.
   const undecided = judged.find(({ verdict, isTimed, isSpare, isUnmet }) => {
     const hasNoSay = isSpare === true || (isControlRun && isTimed) || (isDrawn && isUnmet === true);
     return verdict === 'inconclusive' && !hasNoSay;
   });
-  if (undecided !== undefined) return open(`${undecided.name}: ${undecided.reason}`);
+  if (undecided !== undefined) return open(undecided.name, undecided.reason);
 
   const held = judged.filter(({ verdict }) => verdict === 'pass').map(({ name }) => name);
   const count = experiment.cases === undefined ? faults.length : casesIn(findings.history).filter(wasInjected).length;
@@ -213,7 +218,15 @@ function verdictOf(judged: readonly Judged[], findings: Findings): Pick<Judgemen
   };
 }
 
-const open = (reason: string): Pick<Judgement, 'verdict' | 'reason'> => ({ verdict: 'inconclusive', reason });
+type Outcome = Pick<Judgement, 'verdict' | 'reason' | 'cause'>;
+
+const because = (verdict: Outcome['verdict'], cause: string, particulars: string | undefined): Outcome => ({
+  verdict,
+  cause,
+  reason: `${cause}: ${particulars}`,
+});
+
+const open = (cause: string, particulars: string | undefined): Outcome => because('inconclusive', cause, particulars);
 
 const quoted = (kinds: readonly string[]): string => kinds.map((kind) => `"${kind}"`).join(' or ');
 
