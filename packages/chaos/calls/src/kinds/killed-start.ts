@@ -3,7 +3,7 @@ import { type Attempt, priorityOf } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import { callSteps } from '../cases/steps.ts';
 import type { Fact } from '../instruments/effects/facts.ts';
-import { firstStartOf } from '../instruments/harness/settings.ts';
+import { firstStartOf } from '../instruments/settings.ts';
 import { brief, type Call, commonTo } from '../instruments/trace/call.ts';
 import { WAITS } from '../instruments/trace/waits.ts';
 import { MOST_STARTS, WHOLE_START } from './attempts/budget.ts';

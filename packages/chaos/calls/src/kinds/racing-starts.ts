@@ -2,7 +2,7 @@ import { type Attempt, priorityOf } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import { callSteps, type Step } from '../cases/steps.ts';
 import type { Fact } from '../instruments/effects/facts.ts';
-import { firstStartOf } from '../instruments/harness/settings.ts';
+import { firstStartOf } from '../instruments/settings.ts';
 import { brief, type Call, commonTo, hasData } from '../instruments/trace/call.ts';
 import { WAITS } from '../instruments/trace/waits.ts';
 import { budgets, quotaOfStarts } from './attempts/budget.ts';

@@ -163,3 +163,21 @@ test('a moment is told by the signal, where that came after the start of the inj
   expect(sinceHarm(2_010, [killed])).toBe('90 ms before db was killed');
   expect(sinceHarm(2_140, [killed])).toBe('40 ms after db was killed');
 });
+
+test('the story of an exit leaves out the path of its log', () => {
+  const output = [{ lines: ['gone'], file: '/logs/n1.err' }];
+  const exit = { node: 'n1', event: 'process-exited', value: { output }, time: 3e9 };
+  const { seen } = storyOf(breaking('other', 'n1 exited by itself; it said "gone" (/logs/n1.err)', [exit]));
+
+  expect(seen).toMatch(/^n1 exited by itself; it said "gone"/);
+  expect(seen).not.toContain('n1.err');
+});
+
+test('a failed recovery keeps its hint, and leaves the stall to the last sentence', () => {
+  const summary = 'made no progress within 3000 ms of the last heal';
+  const reason = `nothing was served; the system ${summary} (promises.within sets this bound)`;
+
+  expect(storyOf(breaking('recovers', reason, [{ madeProgress: false, summary }])).seen).toBe(
+    'Nothing was served (promises.within sets this bound).',
+  );
+});

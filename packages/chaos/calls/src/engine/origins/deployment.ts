@@ -2,7 +2,7 @@ import type { DataCopy } from '@qflow/core';
 import { openSession } from '@qflow/systems';
 import type { Origin } from '../../instruments/harness/entry.ts';
 import { type Instruments, openStores } from '../../instruments/harness/instruments.ts';
-import { firstStartOf, processesOf } from '../../instruments/harness/settings.ts';
+import { firstStartOf, processesOf } from '../../instruments/settings.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
 
 /** Undefined where the run can replace all data and processes. */

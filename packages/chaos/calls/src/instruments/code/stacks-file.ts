@@ -1,7 +1,7 @@
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { type FailedCall, type SourceFrame, type StoreProtocol, stacksFileBeside } from '@qflow/adapters';
 import type { Cluster } from '@qflow/core';
-import { firstNodeOf } from '../harness/settings.ts';
+import { firstNodeOf } from '../settings.ts';
 
 /** The codes with which the proxies fail a call. Some drivers report an ended session as a lost connection, in the class 08. */
 const injectedCodes: Readonly<Record<StoreProtocol, readonly string[]>> = {

@@ -1,6 +1,6 @@
 import type { Json } from '@qflow/checkers';
 import { type CaseRun, caseEvents, type LeftOut, serversOf } from '@qflow/core';
-import { firstNodeOf } from './settings.ts';
+import { firstNodeOf } from '../settings.ts';
 
 export const NO_TIME = 'the time was over';
 

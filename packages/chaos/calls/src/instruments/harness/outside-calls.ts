@@ -1,7 +1,7 @@
 import type { CaseRun } from '@qflow/core';
 import { type Explained, explainMiss, type Outside } from '@qflow/outside';
 import { type Application, explainUnnamed, recordWarnings, unnamedIn, warningsOf, whyUnguarded } from '@qflow/systems';
-import { firstNodeOf } from './settings.ts';
+import { firstNodeOf } from '../settings.ts';
 
 const SCAN = { everyMs: 50, share: 0.05 };
 

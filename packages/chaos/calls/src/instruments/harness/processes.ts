@@ -1,6 +1,6 @@
 import type { CaseRun, ClusterNode, Service } from '@qflow/core';
+import { processesOf } from '../settings.ts';
 import type { Waits } from '../trace/waits.ts';
-import { processesOf } from './settings.ts';
 
 /** @property error the uncaught error, where an adapter has told it */
 export type Exit = ReturnType<CaseRun['exits']>[number] & { readonly error?: string };

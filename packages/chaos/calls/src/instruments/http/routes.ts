@@ -4,7 +4,7 @@ import { type CaseRun, messageOf } from '@qflow/core';
 import type { Application } from '@qflow/systems';
 import { escapeRegExp } from 'es-toolkit';
 import { parse } from 'yaml';
-import { firstServerOf, trafficSettingsOf } from '../harness/settings.ts';
+import { firstServerOf, trafficSettingsOf } from '../settings.ts';
 import type { HttpRequest } from './message.ts';
 import { replay } from './replay.ts';
 

@@ -1,5 +1,5 @@
 import type { Instruments } from '../../instruments/harness/instruments.ts';
-import { firstStartOf, processesOf } from '../../instruments/harness/settings.ts';
+import { firstStartOf, processesOf } from '../../instruments/settings.ts';
 import type { Call } from '../../instruments/trace/call.ts';
 import { unscheduledIn } from '../../instruments/trace/unscheduled.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';

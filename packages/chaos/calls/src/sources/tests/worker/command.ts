@@ -14,7 +14,7 @@ import {
 import type { Cluster, ProgramExit, Sandbox } from '@qflow/core';
 import type { Application } from '@qflow/systems';
 import { stacksFileOf } from '../../../instruments/code/stacks-file.ts';
-import { firstNodeOf, testsOf } from '../../../instruments/harness/settings.ts';
+import { firstNodeOf, testsOf } from '../../../instruments/settings.ts';
 import { UNBOUNDED_MS } from '../../traffic/recorder/sender.ts';
 import { lastPartOf } from '../named-functions.ts';
 import { prepareStoreVariables } from './store-variables.ts';

@@ -15,7 +15,7 @@ import type { SandboxRequest } from '@qflow/core';
 import { socketTable } from '@qflow/host';
 import { runProgram } from '@qflow/host/programs';
 import type { Instruments } from '../../../instruments/harness/instruments.ts';
-import { testsOf } from '../../../instruments/harness/settings.ts';
+import { testsOf } from '../../../instruments/settings.ts';
 import { isAmongContainers, type Outreach, PORTS_OF_SERVERS, portOf } from './outreach.ts';
 import { describeUnguarded } from './wording.ts';
 

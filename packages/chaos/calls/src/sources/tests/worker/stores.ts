@@ -1,9 +1,9 @@
 import type { Message, OwnStore, StoreProtocol } from '@qflow/adapters';
 import { type Cluster, messageOf } from '@qflow/core';
 import { type Application, saveInbox } from '@qflow/systems';
-import { testsOf } from '../../../instruments/harness/settings.ts';
 import { storesOf } from '../../../instruments/rewind/stores.ts';
 import { type Checkpoint, Timeline } from '../../../instruments/rewind/timeline.ts';
+import { testsOf } from '../../../instruments/settings.ts';
 import { storeUrlOf } from '../../../instruments/state/dependencies.ts';
 import { describeUnrenewed } from './wording.ts';
 

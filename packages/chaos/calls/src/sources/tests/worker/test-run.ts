@@ -1,7 +1,7 @@
 import { findDatabaseSwitch, HEADERS, type Message, type Route } from '@qflow/adapters';
 import type { ProgramExit } from '@qflow/core';
-import { testsOf } from '../../../instruments/harness/settings.ts';
 import { endToEnd } from '../../../instruments/http/upstream.ts';
+import { testsOf } from '../../../instruments/settings.ts';
 import { EndpointNames, isQuery, operationIn } from '../../../plan/model/endpoint-names.ts';
 import { type Invocation, lacksResponse, overHttp } from '../../../plan/model/invocation.ts';
 import { namesFunction } from '../named-functions.ts';

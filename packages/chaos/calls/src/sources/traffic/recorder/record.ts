@@ -1,10 +1,10 @@
 import type { Json } from '@qflow/checkers';
 import { type CaseRun, caseEvents, type ProgramExit } from '@qflow/core';
 import type { Application } from '@qflow/systems';
-import { firstServerOf, trafficSettingsOf } from '../../../instruments/harness/settings.ts';
 import type { OnRequest } from '../../../instruments/http/message.ts';
 import { upstreamOf } from '../../../instruments/http/replay.ts';
 import { documentedWrites, loadRoutes, matchesEndpoint } from '../../../instruments/http/routes.ts';
+import { firstServerOf, trafficSettingsOf } from '../../../instruments/settings.ts';
 import { RecordingProxy } from './proxy.ts';
 import { awaitUser, DONE_PATH, runCommands } from './sender.ts';
 import { Tally } from './tally.ts';

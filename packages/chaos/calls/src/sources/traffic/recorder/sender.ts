@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { CaseRun, ProgramExit } from '@qflow/core';
 import { type Application, withAddresses } from '@qflow/systems';
-import { trafficSettingsOf } from '../../../instruments/harness/settings.ts';
+import { trafficSettingsOf } from '../../../instruments/settings.ts';
 
 /** The longest delay that a timer takes. The recording ends a command that has gone silent. */
 export const UNBOUNDED_MS = 2 ** 31 - 1;
