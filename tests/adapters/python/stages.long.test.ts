@@ -116,11 +116,11 @@ test('two workers go on where the store has a fixed port', async () => {
   expect(ofSecond).toMatch(/\d passed/);
 });
 
-test('--for gives every path its races before any gets its faults', async () => {
+test('--for gives every path its best cases before any gets its others', async () => {
   const { said, endpoints } = await (await stages('test_shared.py')).run('--for', '5m', '--verbose');
 
   expect(endpoints, said).toEqual(verdicts);
-  expect(said.match(/^\[\w+ \d\/\d\]/gm)).toEqual(['[races 1/2]', '[races 2/2]', '[faults 1/2]', '[faults 2/2]']);
+  expect(said.match(/^\[[\w ]*\d\/\d\]/gm)).toEqual(['[best cases 1/2]', '[best cases 2/2]', '[1/2]', '[2/2]']);
 });
 
 /** The processes that work in this folder, as stores do in their data and tests in their project. */

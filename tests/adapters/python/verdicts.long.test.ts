@@ -51,7 +51,7 @@ test('--for observes the whole suite although that outlasts it, and the run is p
 
   expect([status, tests?.passed], said).toEqual([0, 3]);
   expect(said).toContain('The observation has used up the time of --for');
-  expect(said).toMatch(/^Partial: no findings · 0 of 2 endpoints tested, 1 of 2 raced in /m);
+  expect(said).toMatch(/^Partial: no findings · 0 of 2 endpoints tested, [12] more in part in /m);
   expect(said).not.toContain('Passed');
 });
 

@@ -23,6 +23,12 @@ jobs:
       - run: sudo apt-get update && sudo apt-get install -y postgresql
       # Ubuntu 24.04 forbids the user namespaces that the sandbox of a worker needs.
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      # With --for, a run goes on where these earlier ones have ended.
+      - uses: actions/cache@v4
+        with:
+          path: results/chaos/history
+          key: chaos-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: chaos-
       - run: npm ci
       # Only a pull request has GITHUB_BASE_REF. Unlike npx, this path never downloads a package.
       - run: >-

@@ -122,7 +122,7 @@ const flagsOfTest: Readonly<Record<string, Readonly<Record<string, string>>>> = 
   'How long it takes:': {
     '--try': 'run the tests, and list the endpoints with the expected time; run no case',
     '--quick': 'run only the cases that most often find a bug, races first',
-    '--for': 'run as many cases as fit into this time, such as 5m, races first',
+    '--for': 'run as many cases as fit into this time, such as 5m; goes on from earlier runs',
     '--all-cases': 'also run the cases that are equivalent to others',
     '--jobs': 'how many workers run your tests at once (default: by the cores and the free memory)',
     '--shard': 'run one of N parts, such as 3/8, for "merge" to join',

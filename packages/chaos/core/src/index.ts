@@ -230,6 +230,7 @@ export { KnownTraffic } from './result/known-traffic.ts';
 export { argumentsOfRerun, printRerun, type Rerun, type RerunSelection, rerunSchema } from './result/replay.ts';
 export type { Progress, Reporter } from './result/reporter.ts';
 export * from './result/result.ts';
+export { type EarlierEndpoint, type EarlierRun, type TestedPath, testedPathSchema } from './result/tested-path.ts';
 export type { Deployments, Lease } from './run/attempts.ts';
 export { choose } from './run/choose.ts';
 export { armStops } from './run/injection/armed-stop.ts';

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Call } from '../instruments/trace/call.ts';
+import type { Statement } from '../instruments/trace/statement.ts';
 import type { CaseSpec } from './case.ts';
 
 // Users have stored the names and ids of cases. So no text of this file may change, however calls are displayed.
@@ -16,6 +17,10 @@ export function nameOfCall({ caller, dependency, shape, occurrence }: Call): str
 }
 
 export const digestOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 8);
+
+/** Their order and their number do not count. */
+export const digestOfStatements = (all: readonly Statement[]): string =>
+  digestOf([...new Set(all.map(({ verb, shape }) => `${verb} ${shape}`))].sort().join('\n'));
 
 /** Whether the id or the name of a case belongs to this endpoint. */
 export const isCaseOf = (endpoint: string, idOrName: string): boolean =>

@@ -73,6 +73,8 @@ export interface CaseSpec extends Priority {
   readonly whenBrief?: Partial<Priority>;
   /** It holds its entry while the duplicate runs. An entry without such a case has not been raced. */
   readonly isOwnRace?: boolean;
+  /** Of the races of its entry, or of its faults, this one is the most likely to show a bug. */
+  readonly isBest?: boolean;
   /** It runs whatever its priority is. */
   readonly isAlways?: boolean;
   /** The number of its faults in a row. */

@@ -5,9 +5,6 @@ import type { Reference, Sampler } from '../instruments/harness/sampler.ts';
 import type { Words } from '../instruments/harness/words.ts';
 import type { Timer } from '../instruments/trace/timers.ts';
 
-/** Where time is short, every path gets its races before any gets its faults. */
-export type Pass = 'races' | 'faults';
-
 /** An entry under test, with all that its source knows to meet it. */
 export interface Subject {
   /** That of its entry, or that of another state. */
@@ -15,8 +12,8 @@ export interface Subject {
   readonly scenario: Scenario;
   /** Another subject has the own cases of its path. */
   readonly hasOnlyPairs?: boolean;
-  /** Absent: it gets all its cases at once. */
-  readonly pass?: Pass | undefined;
+  /** It gets only its best race and its best fault now, since time is short. */
+  readonly hasOnlyBest?: boolean;
   /** Every distinct read of a recording. */
   readonly allReads?: readonly Read[];
   /** Absent where the source has too few requests to recognize any. */

@@ -42,7 +42,7 @@ interface Row {
   readonly isSelected: boolean;
   verdict: Pick<EndpointResult, 'outcome' | 'cause' | 'why' | 'fix'>;
   cases: number;
-  suites?: readonly string[] | undefined;
+  extent?: PathResult['extent'];
   readonly partners: Map<string, NonNullable<PathResult['partners']>[number]>;
 }
 
@@ -110,10 +110,10 @@ export class Coverage {
     this.#rows.delete(title);
   }
 
-  /** @param suites those that have run for this path; undefined stands for all of the run */
-  limit(title: string, suites: readonly string[] | undefined): void {
+  /** @param extent undefined where all cases of this path have run */
+  limit(title: string, extent: PathResult['extent']): void {
     const row = this.#rowOf(title);
-    row.suites = suites;
+    row.extent = extent;
     this.#record(row.planned);
   }
 
@@ -178,7 +178,7 @@ export class Coverage {
     const pathOf = (row: Row): PathResult => ({
       ...row.planned.path!,
       ...this.#shown(row),
-      ...(row.suites && { suites: [...row.suites] }),
+      ...(row.extent && { extent: row.extent }),
       ...(this.#tests.has(row.title) && { tests: [...this.#tests.get(row.title)!].sort() }),
       ...(row.partners.size > 0 && { partners: [...row.partners.values()] }),
     });

@@ -28,6 +28,10 @@ export class Deadline {
     this.wasOverAtStart = ms <= 0;
   }
 
+  get leftMs(): number {
+    return this.#endMs - this.#clock.nowMs;
+  }
+
   /** No further path begins. Never before the first case, since a run without one says nothing. */
   get isOver(): boolean {
     const { plan, case: one, lines } = this.#longestMs;

@@ -10,6 +10,7 @@ import { findLateWrites, type Tried } from '../instruments/visibility/late-write
 import { listenForSlowTimers, listStrays, SLOW_TIMER_ADVICE } from '../instruments/visibility/slow-timers.ts';
 import { UNSEEN_EVENT } from '../instruments/visibility/unseen.ts';
 import type { Context } from '../kinds/attempts/context.ts';
+import { callFaults } from '../kinds/call-faults.ts';
 import { kinds } from '../kinds/catalogue.ts';
 import { kindsOfCommands } from '../kinds/commands.ts';
 import { type Candidate, casesOf, type Kind, outlineOf, type Suite } from '../kinds/kind.ts';
@@ -68,14 +69,14 @@ class Engine {
     return this.#planner.kindsOf(kinds, this.#suites);
   }
 
-  #kindsFor({ scenario, hasOnlyPairs, pass }: Subject): readonly Kind[] {
+  #kindsFor({ scenario, hasOnlyPairs, hasOnlyBest }: Subject): readonly Kind[] {
     const [entry] = scenario.entries;
     if (entry.kind === 'command') return this.#planner.kindsOf(kindsOfCommands, this.#suites);
     const isGuessed = entry.kind === 'call' && entry.guessedAs !== undefined;
     return this.#kinds
       .filter((one) => !isGuessed || one === pairRaces)
       .filter((one) => !hasOnlyPairs || one === pairRaces || one === redeliveries)
-      .filter(({ suites }) => pass === undefined || suites.includes('races') === (pass === 'races'));
+      .filter((one) => !hasOnlyBest || one === pairRaces || one === callFaults);
   }
 
   async run(): Promise<void> {
@@ -98,12 +99,18 @@ class Engine {
     const fromMs = recorder.nowMs;
     const first = await this.#runner.measured('plan', () => this.#plan(subject));
     const { context, cases, kills } = (await this.#planForSlowTimer(first)) ?? first;
-    const isInTime = await this.#runner.run(context, cases);
+    const isInTime = await this.#runner.run(context, this.#dueAmong(cases, subject));
     // Until they have run, none of their findings counts as fixed.
     for (const { result } of kills) log.record(caseEvents.case, result);
     await verifyReplay(context);
     if (!subject.hasOnlyPairs) this.#conclude(subject, cases, isInTime);
     return { context, cases, kills, fromMs, plain: context.plain, toMs: recorder.nowMs };
+  }
+
+  /** The best cases may have run in an earlier pass. */
+  #dueAmong(cases: readonly Selected[], { hasOnlyBest }: Subject): readonly Selected[] {
+    const { bestCases } = this.#runner.ledger;
+    return cases.filter(({ spec, result }) => (hasOnlyBest ? spec.isBest : !bestCases.has(result.id)));
   }
 
   #conclude(subject: Subject, cases: readonly Selected[], isInTime: boolean): void {
@@ -113,10 +120,11 @@ class Engine {
     const { selection } = this.#instruments.run;
     const wantsRace = selection !== 'none' && typeof selection !== 'object' && this.#suites.includes('races');
     const hasRace = cases.some(({ spec }) => spec.isOwnRace);
-    if (wantsRace && subject.pass !== 'faults' && !hasRace) coverage.markUnraced(title);
-    if (subject.pass !== undefined || (!isInTime && this.#suites.length > 1))
-      coverage.limit(title, subject.pass === 'faults' && isInTime ? undefined : ['races']);
-    if (isInTime || subject.pass === 'faults' || !coverage.results.some(hasVerdict)) coverage.end(title, 'passed');
+    if (wantsRace && !hasRace) coverage.markUnraced(title);
+    if (subject.hasOnlyBest) coverage.limit(title, 'best');
+    else coverage.limit(title, isInTime ? undefined : 'some');
+    const hasHadBest = coverage.outcomeOf(title) === 'passed';
+    if (isInTime || hasHadBest || !coverage.results.some(hasVerdict)) coverage.end(title, 'passed');
     else coverage.skip(title, 'no-time');
   }
 

@@ -6,8 +6,12 @@ import type { Located } from '../findings/locator.ts';
 export class Ledger {
   readonly findings: FindingsById = new Map();
   readonly located: Located = { framesByCall: new Map() };
+  /** The causes that the user has been told of. */
+  readonly announced = new Set<string>();
   /** The cases so far of each quota for the whole run. */
   readonly quotas = new Map<string, number>();
+  /** The ids of the cases that have run in the pass of the best ones. */
+  readonly bestCases = new Set<string>();
   hasRunCase = false;
 
   /** @throws Error where `--case` names none */

@@ -1,5 +1,4 @@
 import type { CaseRun } from '@qflow/core';
-import type { Pass } from '../cases/subject.ts';
 import type { Job } from '../plan/jobs.ts';
 
 const keyOf = ({ path, at }: Job): string => `${path.title} ${at.place}`;
@@ -22,14 +21,15 @@ export class Progress {
   readonly #running = new Map<Job, { readonly title: string; readonly expectedMs: number; readonly fromMs: number }>();
   /** Of the jobs that have ended. */
   readonly #ms = { expected: 0, taken: 0 };
-  #pass: Pass | undefined;
+  #label = '';
 
   constructor(run: Pick<CaseRun, 'onCase' | 'tell'>) {
     this.#run = run;
   }
 
-  begin(pass: Pass | undefined): void {
-    this.#pass = pass;
+  /** @param label of a pass that is not the last, as in `best cases ` */
+  begin(label: string): void {
+    this.#label = label;
     this.#all.clear();
     this.#done.clear();
   }
@@ -55,7 +55,7 @@ export class Progress {
     this.#ms.taken += performance.now() - fromMs;
     if (job.hasOwnCases) {
       this.#done.add(job.path.title);
-      this.#run.tell?.(`[${this.#pass ? `${this.#pass} ` : ''}${this.#done.size}/${this.#total}] ${line}`, 'detail');
+      this.#run.tell?.(`[${this.#label}${this.#done.size}/${this.#total}] ${line}`, 'detail');
     }
     this.#show();
   }

@@ -87,6 +87,7 @@ export class CaseRunner {
       const isRed = await this.measured('case', () => this.#runOne(context, { ...one, attempt }, findings)).catch(
         (thrown) => (thrown instanceof Unanswered ? this.#leaveOpen(one, thrown) : Promise.reject(thrown)),
       );
+      if (isRed && one.subject?.scenario.origin.isRewound) await this.measured('lines', () => findings.locate());
       if (isQuick && isRed) break;
     }
     await this.measured('lines', () => findings.locate());
@@ -141,6 +142,7 @@ export class CaseRunner {
       return;
     }
     log.record(caseEvents.case, result);
+    if (subject?.hasOnlyBest && wasInjected(result)) this.ledger.bestCases.add(result.id);
     const actors = requests.map(({ name, path }) => path?.title ?? name);
     const tests = requests.flatMap(({ test }) => test ?? []);
     this.#coverage?.count(titleOf(subject!), result, actors, { ...pairingOf({ subject, requests }), tests });

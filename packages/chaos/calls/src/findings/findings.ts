@@ -46,6 +46,7 @@ export type FindingsById = Map<string, { readonly occurrence: Occurrence; readon
 interface Shared {
   readonly findings: FindingsById;
   readonly located: Located;
+  readonly announced: Set<string>;
 }
 
 /** The findings of one experiment. Each change goes into the history at once, so that an abort loses none. */
@@ -53,10 +54,12 @@ export class Findings {
   readonly #context: Context;
   readonly #locator: Locator;
   readonly #all: FindingsById;
+  readonly #announced: Shared['announced'];
   /** The occurrences that this worker can still locate, by their ids. */
   readonly #unlocated = new Map<string, Occurrence>();
 
-  constructor(context: Context, { findings, located }: Shared) {
+  constructor(context: Context, { findings, located, announced }: Shared) {
+    this.#announced = announced;
     this.#all = findings;
     this.#context = context;
     this.#locator = new Locator(context, located);
@@ -95,17 +98,13 @@ export class Findings {
     caseId: string,
     endpoint?: string,
   ): boolean {
-    const { run } = this.#context;
     const first = this.#all.get(idOf(occurrence));
     const own = { ...this.#described(occurrence, attempt), cases: [caseId] };
-    const statusOf = (one: RecordedFinding) => run.statusOf?.(one) ?? (one.onlyWarns ? 'warning' : 'new');
-    const status = statusOf(own);
+    const status = this.#statusOf(own);
     // The steps and `again` have to show the damage that is new.
     const rankOf = (one: RecordedFinding): number =>
-      STATUSES.indexOf(statusOf(one)) * consequences.length + consequences.indexOf(one.consequence);
+      STATUSES.indexOf(this.#statusOf(one)) * consequences.length + consequences.indexOf(one.consequence);
     const isShown = first === undefined || rankOf(own) < rankOf(first.finding);
-    if (isShown && endpoint !== undefined && status !== 'accepted')
-      run.tell?.(`${status === 'new' ? 'Found' : 'Warning'}: ${own.title} (--case ${caseId})`, 'detail');
     if (isShown) this.#unlocated.set(own.id, occurrence);
     const writers = (occurrence.requests ?? []).flatMap(({ name, isNoEndpoint }) => (isNoEndpoint ? [] : name));
     this.#record(isShown ? occurrence : first.occurrence, {
@@ -117,38 +116,56 @@ export class Findings {
     return status === 'new';
   }
 
-  /** Adds the places in the code. Its errors change data, so it comes after the last case. */
+  /** Adds the places in the code, and shows each new cause. Its errors change data, so without rewinds it comes after the last case. */
   async locate(): Promise<void> {
     const { cluster, signal } = this.#context.run;
-    const isShown = (id: string, occurrence: Occurrence): boolean => this.#all.get(id)?.occurrence === occurrence;
     const fresh = [...this.#unlocated].flatMap(([id, occurrence]) =>
-      isShown(id, occurrence) ? (this.#all.get(id) ?? []) : [],
+      this.#isShown(id, occurrence) ? (this.#all.get(id) ?? []) : [],
     );
     this.#unlocated.clear();
-    if (fresh.length === 0 || cluster.logs === undefined) return;
     for (const { occurrence, finding } of fresh) {
-      const { rule } = occurrence.violation;
-      const hasOwnError = rule === 'crash' || (isRace(occurrence) && rule === 'error-in-race');
-      try {
-        const thrown = hasOwnError ? await this.#locator.errorBetween(finding.time, finding.until) : undefined;
-        // The error of a failed call is thrown in the driver's wrapper, and the call has a better place.
-        const isOfCall = occurrence.steps.some(({ call }) => call?.outcome === 'error' || call?.outcome === 'broken');
-        const places = [
-          ...(isOfCall ? [] : (thrown?.places ?? [])),
-          ...(await this.#locator.placesOf(withoutNoise(occurrence))),
-        ];
-        const summary = `${finding.summary}${thrown?.error && rule !== 'crash' && !isOfCall ? `, and the log has an uncaught ${thrown.error}` : ''}`;
-        // Another worker may have added cases meanwhile.
-        const { finding: latest } = this.#all.get(finding.id)!;
-        const { group: _, ...placed } = { ...latest, ...diagnose(occurrence, thrown?.error), summary, places };
-        const group = groupOf(occurrence, placed);
-        if (isShown(finding.id, occurrence)) this.#record(occurrence, { ...placed, ...(group && { group }) });
-      } catch {
-        // The finding stands without a place.
-        signal.throwIfAborted();
-      }
+      // The finding also stands without a place.
+      if (cluster.logs !== undefined) await this.#place(occurrence, finding).catch(() => signal.throwIfAborted());
+      this.#announce(this.#all.get(finding.id)!.finding);
     }
     await this.#locator.untilLogged();
+  }
+
+  #isShown(id: string, occurrence: Occurrence): boolean {
+    return this.#all.get(id)?.occurrence === occurrence;
+  }
+
+  async #place(occurrence: Occurrence, finding: RecordedFinding): Promise<void> {
+    const { rule } = occurrence.violation;
+    const hasOwnError = rule === 'crash' || (isRace(occurrence) && rule === 'error-in-race');
+    const thrown = hasOwnError ? await this.#locator.errorBetween(finding.time, finding.until) : undefined;
+    // The error of a failed call is thrown in the driver's wrapper, and the call has a better place.
+    const isOfCall = occurrence.steps.some(({ call }) => call?.outcome === 'error' || call?.outcome === 'broken');
+    const places = [
+      ...(isOfCall ? [] : (thrown?.places ?? [])),
+      ...(await this.#locator.placesOf(withoutNoise(occurrence))),
+    ];
+    const summary = `${finding.summary}${thrown?.error && rule !== 'crash' && !isOfCall ? `, and the log has an uncaught ${thrown.error}` : ''}`;
+    // Another worker may have added cases meanwhile.
+    const { finding: latest } = this.#all.get(finding.id)!;
+    const { group: _, ...placed } = { ...latest, ...diagnose(occurrence, thrown?.error), summary, places };
+    const group = groupOf(occurrence, placed);
+    if (this.#isShown(finding.id, occurrence)) this.#record(occurrence, { ...placed, ...(group && { group }) });
+  }
+
+  /** One line for each cause. Written operations tell theirs with the verdict of each experiment. */
+  #announce(finding: RecordedFinding): void {
+    const { id, group = id, title, endpoints, places: [place] = [] } = finding;
+    const status = this.#statusOf(finding);
+    if (endpoints === undefined || status === 'accepted' || this.#announced.has(`${status} ${group}`)) return;
+    this.#announced.add(`${status} ${group}`);
+    const line = place?.line === undefined ? title : `${title} (${place.file}:${place.line})`;
+    if (status === 'new') this.#context.run.tell?.(`Found: ${line}`);
+    else this.#context.run.tell?.(`Warning: ${line}`, 'detail');
+  }
+
+  #statusOf(finding: RecordedFinding) {
+    return this.#context.run.statusOf?.(finding) ?? (finding.onlyWarns ? 'warning' : 'new');
   }
 
   #described(occurrence: Occurrence, attempt: Attempt & { readonly time: number }): RecordedFinding {

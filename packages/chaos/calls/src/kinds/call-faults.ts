@@ -4,7 +4,7 @@ import type { Execution } from '../instruments/harness/execution.ts';
 import { withBrokenReads } from './attempts/broken-reads.ts';
 import { requestOf } from './attempts/request.ts';
 import { faultCase, type Model, modelOf } from './faults/model.ts';
-import { type CallFault, faultsAt, isKill, type PlannedFault } from './faults/plan.ts';
+import { bestFaultAmong, type CallFault, faultsAt, isKill, type PlannedFault } from './faults/plan.ts';
 import { faultWrite, sendWithFault } from './faults/write.ts';
 import type { AtCall, Kind, Outline } from './kind.ts';
 
@@ -31,9 +31,13 @@ export const callFaults: FaultKind = {
       if (point.isDurable) return rank;
       return fault === 'error' && point.touches.some((table) => written.includes(table)) ? Math.min(rank, 2) : null;
     }
-    return specsOfFaults(outline)
-      .filter(({ fault }) => !isKill(fault))
-      .map((spec) => ({ whenBrief: priorityOf(briefRankOf(spec), quotaOfFaults), ...spec }));
+    const specs = specsOfFaults(outline).filter(({ fault }) => !isKill(fault));
+    const best = bestFaultAmong(specs, outline.calls);
+    return specs.map((spec) => ({
+      whenBrief: priorityOf(briefRankOf(spec), quotaOfFaults),
+      ...spec,
+      ...(spec === best && { isBest: true }),
+    }));
   },
   caseOf({ point, fault }, context, model) {
     const { attempt, ...rest } = faultCase(context, model, (faulted) => faultWrite(faulted, point, fault));

@@ -1,3 +1,5 @@
+import { groupsOf } from '@qflow/core';
+import { minBy } from 'es-toolkit';
 import { priorityOf } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import type { Pair } from '../cases/subject.ts';
@@ -78,6 +80,15 @@ function specsWithOwnRace(pairs: readonly PairOutline[]): readonly RaceSpec[] {
   return specs.includes(only) ? specs.with(specs.indexOf(only), raised) : [...specs, raised];
 }
 
+/** A request that stops its own duplicate has a second pair, with its copy by another user. Each gets its best hold. */
+function withBest(specs: readonly RaceSpec[]): readonly RaceSpec[] {
+  const candidates = specs.filter(({ whenBrief }) => !whenBrief?.isEquivalent);
+  const best = groupsOf(candidates, ({ pair }) => String(pair)).map((ofPair) =>
+    minBy(ofPair, ({ rank, whenBrief }) => whenBrief?.rank ?? rank),
+  );
+  return specs.map((spec) => (best.includes(spec) ? { ...spec, isBest: true } : spec));
+}
+
 /** Leaves out a pair that has no time or no state. @param least so many are learnt whatever the time is */
 export async function learnPairs(context: Context, pairs: AsyncIterable<Pair> | Iterable<Pair>, least = 0) {
   const { log } = context;
@@ -110,6 +121,6 @@ export const pairRaces: Kind<RaceSpec, { pairs: readonly Orders[] }> = {
       context.log.leaveOut(`races between the statements of "${brief(call)}"`, NO_HOLD_FITS);
     return { pairs: await learnPairs(context, context.subject.pairs(context.plain, context.sampler), 1) };
   },
-  plan: ({ pairs }) => specsWithOwnRace(pairs),
+  plan: ({ pairs }) => withBest(specsWithOwnRace(pairs)),
   caseOf: (spec, context, { pairs }) => raceOf(context, pairs[spec.pair]!, spec),
 };

@@ -32,6 +32,8 @@ export interface Job {
 export interface Past {
   /** By the title of each path: the requests that have stood for it. */
   readonly samples: ReadonlyMap<string, readonly Write[]>;
+  /** The same for the paths that have had their best cases, and are due for the others. */
+  readonly unfinished: ReadonlyMap<string, Write>;
   /** The keys of pairings. */
   readonly pairings: ReadonlySet<string>;
   /** By the key of each borrowing: whether both requests have met. */
@@ -43,6 +45,7 @@ export interface Past {
 
 const NO_PAST: Past = {
   samples: new Map(),
+  unfinished: new Map(),
   pairings: new Set(),
   borrowings: new Map(),
   isUntested: () => false,
@@ -64,6 +67,8 @@ export function countCrossTestPairs({ crossTestPairs }: Plan, borrowings: Past['
 
 /** The first request of a path that no job has tried. Undefined where the path has its verdict, or has had its tries. */
 function nextSampleOf(path: Path, past: Past): Write | undefined {
+  const begun = past.unfinished.get(path.title);
+  if (begun !== undefined && !past.isUntested(path.title)) return past.isLost(begun) ? undefined : begun;
   const tried = past.samples.get(path.title) ?? [];
   if (tried.length > 0 && (!past.isUntested(path.title) || tried.length >= MOST_TRIES)) return undefined;
   return [path.sample, ...path.writes].find((one) => !past.isLost(one) && tried.every(({ test }) => test !== one.test));

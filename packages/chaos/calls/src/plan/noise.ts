@@ -66,6 +66,11 @@ export class Usage {
       .map(([first]) => first.statement);
   }
 
+  /** Whether many reads make this update, or most endpoints, as with a stamp. */
+  isCommonUpdate({ shape }: Statement): boolean {
+    return this.#commonUpdates.some((one) => one.shape === shape);
+  }
+
   /** The noise among the changes of these requests. */
   noiseIn(exchanges: readonly Pick<Exchange, 'changes'>[]): Noise {
     const stamps = exchanges.flatMap(({ changes }) => changes.flatMap((change) => this.#stampsIn(change)));

@@ -11,7 +11,7 @@ export interface Planned {
   readonly endpoint: Pick<EndpointResult, 'name' | 'requests'>;
   /** The tool has only guessed that this function is an entry. */
   readonly isGuessed?: boolean;
-  readonly path?: Pick<PathResult, 'id' | 'effect' | 'request' | 'requests'>;
+  readonly path?: Pick<PathResult, 'id' | 'effect' | 'request' | 'requests' | 'statements' | 'code'>;
 }
 
 /** An endpoint, or a part of one, for which no request can stand. */

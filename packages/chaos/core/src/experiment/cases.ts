@@ -4,6 +4,7 @@ import type { Gated } from '../baseline/matching.ts';
 import type { OfWorker } from '../cluster/environment.ts';
 import type { Capability } from '../cluster/harms/table.ts';
 import type { Healing } from '../cluster/healing.ts';
+import type { EarlierRun } from '../result/tested-path.ts';
 import type { WorkloadRun } from '../workloads/workload-run.ts';
 
 /** The capabilities behind `LinkControl.tap` and `Cluster.firstStart`. */
@@ -36,6 +37,8 @@ export interface CaseRun extends WorkloadRun {
   readonly selection: CaseSelection | undefined;
   /** The time that `--for` or `--quick` leaves for its cases. */
   readonly withinMs?: number | undefined;
+  /** With `--for`: the kept runs of this experiment, the oldest first. */
+  readonly earlier?: readonly EarlierRun[] | undefined;
   /** The same object for all experiments of one run. */
   readonly shared?: object;
   readonly healing: Pick<Healing, 'scope'>;

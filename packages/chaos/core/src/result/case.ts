@@ -99,6 +99,7 @@ export const caseEvents = {
   /** Some cases were not even planned. */
   partial: 'cases-partial',
   endpoint: 'endpoint',
+  earlier: 'earlier-endpoint',
   waits: 'case-waits',
   tests: 'own-tests',
 } as const;

@@ -31,8 +31,14 @@ const pathSchema = z.strictObject({
   /** A short digest of the request that stands for the others. */
   request: z.string(),
   ...outcomeFields,
-  /** Present where the time has sufficed only for some suites of the run. */
+  /** Only these suites of the run have tested it. */
   suites: z.array(z.string()).optional(),
+  /** Present where the time has not sufficed for all its cases. `best`: it has had its best race and its best fault. */
+  extent: z.enum(['best', 'some']).optional(),
+  /** A digest of its statements. Later runs compare it with their own. */
+  statements: z.string().optional(),
+  /** The commit of the project, with a digest of its uncommitted changes. Absent outside of git. */
+  code: z.string().optional(),
   /** The project's own tests whose requests its cases have sent. */
   tests: z.array(z.string()).optional(),
   /** The other requests of its cases. */
@@ -87,8 +93,9 @@ export function endpointFrom(
   paths: PathResult[],
 ): EndpointResult {
   const deciding = paths.filter(({ isKnown }) => !isKnown || !paths.some(hasVerdict));
-  const { id, effect, request, suites, tests, partners, ...worst } = deciding.sort((a, b) => rankOf(a) - rankOf(b))[0]!;
-  return { name, ...worst, requests, cases: paths.reduce((sum, { cases }) => sum + cases, 0), paths };
+  const [worst] = deciding.sort((a, b) => rankOf(a) - rankOf(b));
+  const { id, effect, request, suites, extent, statements, code, tests, partners, ...verdict } = worst!;
+  return { name, ...verdict, requests, cases: paths.reduce((sum, { cases }) => sum + cases, 0), paths };
 }
 
 /** A path with the name of its endpoint, or an endpoint that has none. */

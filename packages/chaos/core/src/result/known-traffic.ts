@@ -38,7 +38,6 @@ export class KnownTraffic {
 
   /** Whether a faster machine has only come further than the run that wrote the file. */
   isBeyondItsTime({ endpoint, path }: Pairing, suite: string): boolean {
-    // Such a run gives every path its races first.
     const hadOnlyRaces = this.testedPath(endpoint, path)?.suites?.join() === 'races';
     const hadNoTime = this.#untested(endpoint, path).some(({ cause }) => cause === 'no-time');
     return this.#isPartial && (hadNoTime || (hadOnlyRaces && suite === 'calls'));

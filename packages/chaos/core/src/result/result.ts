@@ -9,6 +9,7 @@ import { findingSchema } from './finding.ts';
 import { migrateResult } from './migrate.ts';
 import { patternSchema } from './pattern.ts';
 import { rerunSchema } from './replay.ts';
+import { earlierEndpointSchema } from './tested-path.ts';
 
 /** Everything a run found out, as one JSON document: `result.json`. Reports are functions of it and recompute nothing. */
 const json: z.ZodType<unknown> = z.unknown();
@@ -224,6 +225,8 @@ export const detailSchema = z.strictObject({
   tests: testsSchema.optional(),
   /** Of recorded traffic. */
   endpoints: z.array(endpointSchema).optional(),
+  /** With `--for`: the endpoints that earlier runs have tested in full, or have seen fail. */
+  earlier: z.array(earlierEndpointSchema).optional(),
   /** Only some of its cases gave an answer, so a finding that is absent may still exist. */
   isPartial: z.literal(true).optional(),
   /** Of tests and traffic: `--for` or `--quick` has limited its time. Reports call its pass partial. */
@@ -303,7 +306,7 @@ export const recommendationSchema = z.strictObject({
 
 /** What follows from the rest of the document. Reports add it as they write it. */
 export const analysisSchema = z.strictObject({
-  /** Of a run with endpoints: its last line, such as `Partial: no findings · 2 of 13 endpoints tested, 9 of 13 raced`. */
+  /** Of a run with endpoints: its last line, such as `Partial: no findings · 2 of 13 endpoints tested, 7 more in part`. */
   overview: z.string().optional(),
   resilienceScore: metricSchema,
   recommendations: z.array(recommendationSchema),

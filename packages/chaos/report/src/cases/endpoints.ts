@@ -22,7 +22,12 @@ const skipWords: Readonly<Record<string, string>> = {
   'no-traffic': 'never reached by the traffic',
 };
 
-export function endpointWord({ outcome, cause = '', isKnown }: EndpointResult | PathResult): string {
+const isInPart = (one: EndpointResult | PathResult): boolean =>
+  'id' in one ? one.extent !== undefined : (one.paths ?? []).some((path) => path.extent || path.cause === 'no-time');
+
+export function endpointWord(one: EndpointResult | PathResult): string {
+  const { outcome, cause = '', isKnown } = one;
+  if (outcome === 'passed' && isInPart(one)) return 'tested in part';
   if (isKnown && outcome === 'failed') return 'with known findings';
   if (isKnown) return 'untested, as in the baseline file';
   return (outcome === 'skipped' && skipWords[cause]) || outcome;

@@ -52,8 +52,10 @@ const isBounded = (result: ChaosTestResults): boolean => detailsOf(result).some(
 
 const suitesOf = (id: string): readonly string[] => namesBehind(id).map((name) => name.split('/')[0]!);
 
-const lacksSuite = ({ cause, suites }: Unit, suite: string): boolean =>
-  cause === 'no-time' || cause === 'cut-short' || cause === 'no-race' || suites?.includes(suite) === false;
+const lacksSuite = ({ cause, suites, extent }: Unit, suite: string): boolean =>
+  ['no-time', 'cut-short', 'no-race'].includes(cause ?? '') ||
+  extent !== undefined ||
+  suites?.includes(suite) === false;
 
 /** Whether this suite has run on each path of an endpoint, in every experiment that has it. */
 function hasRun(result: ChaosTestResults, suite: string, endpoint: EndpointResult): boolean {
@@ -64,19 +66,23 @@ function hasRun(result: ChaosTestResults, suite: string, endpoint: EndpointResul
   return units.some(hasVerdict) && !units.some((unit) => lacksSuite(unit, suite));
 }
 
-/**
- * An endpoint counts as tested only if all suites of the run have run on it. A bounded run gives every path its races before any
- * path gets its faults, so it has a second count: `2 of 13 endpoints tested, 9 of 13 raced`.
- */
+const chosenIn = ({ endpoints = [] }: ChaosTestResults): readonly EndpointResult[] =>
+  endpoints.filter(({ cause }) => cause !== 'skip' && cause !== 'not-selected');
+
+/** The names of the endpoints on which this run has run all cases of all its suites. */
+export function testedEndpointsOf(result: ChaosTestResults): readonly string[] {
+  const suites = [...new Set(detailsOf(result).flatMap(({ id, endpoints }) => (endpoints ? suitesOf(id) : [])))];
+  return chosenIn(result)
+    .filter((one) => one.outcome !== 'untested' && suites.every((suite) => hasRun(result, suite, one)))
+    .map(({ name }) => name);
+}
+
+/** A bounded run gives every path its best cases first, so it has a second count: `2 of 13 endpoints tested, 7 more in part`. */
 function reachOf(result: ChaosTestResults): string {
-  const { endpoints = [] } = result;
-  const chosen = endpoints.filter(({ cause }) => cause !== 'skip' && cause !== 'not-selected');
-  const suites = [...new Set(detailsOf(result).flatMap(({ id, endpoints: own }) => (own ? suitesOf(id) : [])))];
-  const countWith = (wanted: readonly string[]): number =>
-    chosen.filter((one) => one.outcome !== 'untested' && wanted.every((suite) => hasRun(result, suite, one))).length;
-  const noun = chosen.length < endpoints.length ? 'selected endpoint' : 'endpoint';
-  const tested = `${countWith(suites)} of ${counted(chosen.length, noun)} tested`;
-  return isBounded(result) && suites.length > 1
-    ? `${tested}, ${countWith(['races'])} of ${chosen.length} raced`
-    : tested;
+  const chosen = chosenIn(result);
+  const tested = testedEndpointsOf(result);
+  const noun = chosen.length < (result.endpoints?.length ?? 0) ? 'selected endpoint' : 'endpoint';
+  const begun = chosen.filter((one) => !tested.includes(one.name) && unitsOf(one).some(hasVerdict));
+  const inPart = isBounded(result) && begun.length > 0 ? `, ${begun.length} more in part` : '';
+  return `${tested.length} of ${counted(chosen.length, noun)} tested${inPart}`;
 }

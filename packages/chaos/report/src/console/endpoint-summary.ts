@@ -5,6 +5,7 @@ import { overviewOf } from '../cases/overview.ts';
 import { detailsOf, partsLeftOut } from '../details.ts';
 import { staleAcceptances } from '../findings/acceptances.ts';
 import { findingsOfRun, ofCaseIn } from '../findings/wording.ts';
+import { earlierCoverageOf } from '../history/tested-paths.ts';
 import { duration } from '../quantities.ts';
 import { capital, readable } from '../story/wording.ts';
 import type { EntryOptions } from './entry.ts';
@@ -34,7 +35,7 @@ export function endpointSummary(result: ChaosTestResults, options: EntryOptions)
   const { verdict, isPartial, line } = overviewOf(result, failsFrom);
   const paint = (text: string): string =>
     picocolors.createColors(colors).bold(paintOf(colors)(isPartial ? 'inconclusive' : verdict)(text));
-  const sentences = [...detailsOf(result).flatMap(whyOpen), ...staleAcceptances(result)];
+  const sentences = [...earlierCoverageOf(result), ...detailsOf(result).flatMap(whyOpen), ...staleAcceptances(result)];
   return [
     ...findings,
     ...(findings.length > 0 ? [''] : []),

@@ -20,6 +20,7 @@ import { distributionsOf } from '../distributions.ts';
 import { staleAcceptances } from '../findings/acceptances.ts';
 import { findingCounts, findingsOfRun } from '../findings/wording.ts';
 import { sourceOf } from '../history/record.ts';
+import { earlierCoverageOf } from '../history/tested-paths.ts';
 import { patternsForConsole } from '../patterns/tables.ts';
 import { duration, measured } from '../quantities.ts';
 import { responsesOf } from '../responses.ts';
@@ -99,6 +100,7 @@ export function summary(result: ChaosTestResults, options: SummaryOptions): stri
   if (result.endpoints !== undefined) {
     const endpoints = endpointsOfRun(result);
     lines.push('', ...wrap(endpointCounts(endpoints), width).map(bold));
+    lines.push(...earlierCoverageOf(result).flatMap((sentence) => paragraph(sentence, width)));
     const most = options.isVerbose ? Infinity : MOST_ENDPOINTS;
     for (const list of [...pathLists(endpoints, most), ...endpointGaps(endpoints, most)])
       lines.push(

@@ -28,6 +28,7 @@ import { endpointsOfGroup, type Group, groupsOf } from '../findings/groups.ts';
 import { extentOf, findingCounts, findingsOfRun, levelWords } from '../findings/wording.ts';
 import { headline } from '../headline.ts';
 import { sourceOf } from '../history/record.ts';
+import { earlierCoverageOf } from '../history/tested-paths.ts';
 import { withoutControls } from '../markup.ts';
 import { patternsForMarkdown } from '../patterns/tables.ts';
 import { duration, measured } from '../quantities.ts';
@@ -72,6 +73,7 @@ function page(result: ChaosTestResults): string {
     ...section(`Findings: ${findingCounts(findings)}`, groupsOf(findings).map(groupItem)),
     ...broken.flatMap(failure),
     ...section(endpointCounts(endpoints), endpoints.map(endpointItem)),
+    ...section('Earlier runs', earlierCoverageOf(result).map(text)),
     ...section('Stale entries', staleAcceptances(result).map(text)),
     `| | experiment | ${headlines.map(({ title }) => `${title} | `).join('')}what came of it |`,
     `| --- | --- | ${'---: | '.repeat(headlines.length)}--- |`,

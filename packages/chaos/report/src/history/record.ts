@@ -1,8 +1,9 @@
-import { type ChaosTestResults, verdictSchema } from '@qflow/core';
+import { type ChaosTestResults, testedPathSchema, verdictSchema } from '@qflow/core';
 import * as z from 'zod';
 import { keyMetrics, readingSchema } from '../analysis/key-metrics.ts';
 import { endpointVerdicts } from '../cases/endpoints.ts';
 import { detailsOf, headlines } from '../details.ts';
+import { testedPathsOf } from './tested-paths.ts';
 
 /** What later runs know of a run: small, so that a thousand of them are read at once. Fields may be added, none is taken away. */
 export const recordSchema = z.object({
@@ -31,6 +32,8 @@ export const recordSchema = z.object({
       seed: z.number(),
       /** Of recorded traffic: the endpoints with a new finding, and those that have run all their cases without one. */
       endpoints: z.record(z.string(), verdictSchema).optional(),
+      /** Of tests and traffic: all paths of the endpoints that have had a case. */
+      paths: z.array(testedPathSchema).optional(),
       /** The headline figures by their names in `metrics` of the result; null where there is no value. */
       figures: z.record(z.string(), z.number().nullable()),
     }),
@@ -53,7 +56,7 @@ export const recordOf = (result: ChaosTestResults): RunRecord => {
       reason: detail.reason,
       ...(detail.isCausedBySystem ? { isCausedBySystem: true as const } : {}),
       seed: detail.seed,
-      ...(detail.endpoints && { endpoints: endpointVerdicts(detail) }),
+      ...(detail.endpoints && { endpoints: endpointVerdicts(detail), paths: testedPathsOf(detail) }),
       figures: Object.fromEntries(headlines.map(({ metric }) => [metric, detail.metrics[metric]?.value ?? null])),
     })),
   };

@@ -74,7 +74,9 @@ function untestedAfter({ untested }: KnownCoverage, result: ChaosTestResults, kn
   const isOf = ({ endpoint, path }: (typeof untested)[number], { name, id }: Unit): boolean =>
     (path === undefined || path === id) && known.isSame(endpoint, name);
   const open = [
-    ...all.filter(({ name, id, cause }) => cause === 'no-time' && !known.testedPath(name, id)),
+    ...all
+      .filter(({ name, id, cause, extent }) => (cause === 'no-time' || extent) && !known.testedPath(name, id))
+      .map((unit) => ({ ...unit, cause: 'no-time' })),
     // A failure in one part of the run hides that another could not test it.
     ...detailsOf(result)
       .flatMap(({ endpoints = [] }) => endpoints.flatMap(unitsOf))
@@ -91,7 +93,7 @@ function untestedAfter({ untested }: KnownCoverage, result: ChaosTestResults, kn
     const own = all.filter((unit) => isOf(entry, unit));
     const isSettled = (unit: Unit): boolean =>
       open.some(({ name, id }) => name === unit.name && id === unit.id) ||
-      (hasVerdict(unit) && (isWhole || entry.cause === 'no-time'));
+      (hasVerdict(unit) && !unit.extent && (isWhole || entry.cause === 'no-time'));
     return own.length > 0 && own.every(isSettled) ? [] : { key: `${entry.endpoint} ${entry.path ?? ''}`, from };
   });
   return [...kept, ...listed];

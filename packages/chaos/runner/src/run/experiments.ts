@@ -3,8 +3,10 @@ import {
   type CaseRun,
   type ChaosTestResults,
   ChaosTestSuite,
+  type EarlierRun,
   type Experiment,
   type ExperimentResult,
+  namesBehind,
   printRunFile,
   type RawFigures,
 } from '@qflow/core';
@@ -78,7 +80,7 @@ async function runSuite(run: Admitted, { options, earlier, note, trial, pool, sp
   const figures: RawFigures[] = [];
   const suite = new ChaosTestSuite({
     ...options,
-    catalogue: inOneRun(options.catalogue, casesMs),
+    catalogue: inOneRun(options.catalogue, casesMs, budgetMs === null ? undefined : earlier),
     // The jobs of tests are the workers of one experiment.
     lanes: applicationOf(request.target)?.application.hosting.tests ? 1 : (jobs ?? 1),
     deployments: pool,
@@ -121,15 +123,30 @@ async function runSuite(run: Admitted, { options, earlier, note, trial, pool, sp
   return leftovers.length > 0 ? Math.max(code, 5) : code;
 }
 
-/** Lets the experiments with cases share their time, and their observations. */
-function inOneRun(all: readonly Experiment[], casesMs: ReturnType<typeof budgetOf>['casesMs']): readonly Experiment[] {
+/** Lets the experiments with cases share their time, and their observations. @param history of a run that goes on from earlier ones */
+function inOneRun(
+  all: readonly Experiment[],
+  casesMs: ReturnType<typeof budgetOf>['casesMs'],
+  history: RunHistory | undefined,
+): readonly Experiment[] {
   const shared = {};
   return all.map((one, place) => {
     const { cases } = one;
     if (cases === undefined) return one;
-    const run = (given: CaseRun) => cases.run({ ...given, shared, withinMs: casesMs(one, all.slice(place + 1)) });
+    const earlier = history && earlierRunsOf(one.name, history);
+    const run = (given: CaseRun) =>
+      cases.run({ ...given, shared, earlier, withinMs: casesMs(one, all.slice(place + 1)) });
     return { ...one, cases: { ...cases, run } };
   });
+}
+
+/** All shards and jobs of an experiment count, since the next run may divide its endpoints in another way. */
+function earlierRunsOf(name: string, { runs }: RunHistory): readonly EarlierRun[] {
+  const isSame = ({ id }: { readonly id: string }): boolean => namesBehind(id).join() === namesBehind(name).join();
+  return runs.map(({ record: { startedAt, experiments } }) => ({
+    startedAt,
+    paths: experiments.filter(isSame).flatMap(({ paths = [] }) => paths),
+  }));
 }
 
 function ofShard({ experiments, shard }: RunRequest): readonly Experiment[] {

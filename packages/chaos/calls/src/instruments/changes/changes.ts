@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { lstat, readFile, realpath } from 'node:fs/promises';
 import { dirname, join, relative, sep } from 'node:path';
 import { isTestFile } from '../code/plumbing.ts';
@@ -7,6 +8,8 @@ import { openRepository } from './repository.ts';
 /** The adapters get the list in a variable. */
 const MOST_SOURCES = 300;
 const MOST_SOURCE_BYTES = 2 ** 20;
+/** Of a commit, and of a digest. */
+const DIGITS = 12;
 
 /** The first match counts. Any other file may change each request, as a query or a lock file does. */
 const roles = [
@@ -50,9 +53,10 @@ export interface Changes {
   isGenerated(file: string): boolean;
 }
 
-/** @param own the absolute paths that this tool writes @throws Misuse */
-export async function changesSince(ref: string, directory: string, own: readonly string[] = []): Promise<Changes> {
-  const { root, added, deleted, modified, tracked, untracked, textAtBase } = await openRepository(ref, directory);
+/** The files that differ from the merge base with `ref`, without those that programs write. */
+async function changedFiles(ref: string, directory: string, own: readonly string[]) {
+  const repository = await openRepository(ref, directory);
+  const { root, added, deleted, modified, tracked, untracked } = repository;
   const [project, ...written] = await Promise.all([directory, ...own].map((path) => realpath(path).catch(() => path)));
   const made = untracked.filter((path) => madeFolder.test(path)).map((path) => join(root, dirname(path)));
   const isIn = (folders: readonly string[], path: string) =>
@@ -62,26 +66,59 @@ export async function changesSince(ref: string, directory: string, own: readonly
   );
   // An untracked file of an unknown type is an output or a download.
   const paths = [...modified, ...added, ...deleted, ...untracked.filter(roleOf)].filter((path) => !isIn(outputs, path));
+  return { ...repository, project: project!, paths };
+}
 
+/** @param own the absolute paths that this tool writes @throws Misuse */
+export async function changesSince(ref: string, directory: string, own: readonly string[] = []): Promise<Changes> {
+  const { root, project, paths, deleted, modified, tracked, untracked, textAtBase } = await changedFiles(
+    ref,
+    directory,
+    own,
+  );
   const known = new Set([...tracked, ...untracked]);
   const sources = new Map<string, ChangedSource>();
   const templates = paths.filter((path) => roleOf(path) === 'template');
-  const changes = { ref, root, sources, templates, isGenerated: (file: string) => !known.has(relative(root, file)) };
+  let whyAll: string | undefined;
   for (const path of paths) {
     const file = join(root, path);
     const role = roleOf(path);
-    const isTest = isTestFile(relative(project!, file));
+    const isTest = isTestFile(relative(project, file));
     const isReadable = role === 'source' && !deleted.includes(path);
     if (role === 'inert' || role === 'template' || (isTest && role !== 'global' && !isReadable)) continue;
-    if (!isReadable) return { ...changes, whyAll: `${path} ${deleted.includes(path) ? 'is gone' : 'has changed'}` };
-    if (sources.size === MOST_SOURCES) return { ...changes, whyAll: `over ${MOST_SOURCES} source files have changed` };
-    const change = await changeOf(file, modified.includes(path) ? await textAtBase(path) : '');
-    if (change === undefined) return { ...changes, whyAll: `${path} has changed` };
-    if (change.hasChangedOutsideFunctions || change.functions.some((one) => one.change))
+    if (isReadable && sources.size === MOST_SOURCES) {
+      whyAll ??= `over ${MOST_SOURCES} source files have changed`;
+      break;
+    }
+    const change = isReadable ? await changeOf(file, modified.includes(path) ? await textAtBase(path) : '') : undefined;
+    if (change === undefined) whyAll ??= `${path} ${deleted.includes(path) ? 'is gone' : 'has changed'}`;
+    else if (change.hasChangedOutsideFunctions || change.functions.some((one) => one.change))
       sources.set(file, { ...change, path, isTest });
   }
-  return changes;
+  const isGenerated = (file: string): boolean => !known.has(relative(root, file));
+  return { ref, root, sources, templates, isGenerated, ...(whyAll && { whyAll }) };
 }
+
+/** The commit of a project, and after a `+` a digest of its uncommitted changes. Undefined outside of git. */
+export async function versionOfCode(directory: string): Promise<string | undefined> {
+  const changed = await changedFiles('HEAD', directory, []).catch(() => undefined);
+  if (changed === undefined) return undefined;
+  const commit = changed.base.slice(0, DIGITS);
+  const paths = changed.paths.filter((path) => roleOf(path) !== 'inert');
+  if (paths.length === 0) return commit;
+  const hash = createHash('sha256');
+  for (const path of paths) {
+    const file = join(changed.root, path);
+    const stats = await lstat(file).catch(() => undefined);
+    hash.update(`${path} ${stats?.size}\n`);
+    if (stats?.isFile() && stats.size <= MOST_SOURCE_BYTES) hash.update(await readFile(file).catch(() => ''));
+  }
+  return `${commit}+${hash.digest('hex').slice(0, DIGITS)}`;
+}
+
+/** The changes since the commit of such a version. Undefined where git no longer has it, as in a shallow clone. */
+export const changesSinceVersion = (version: string, directory: string): Promise<Changes | undefined> =>
+  changesSince(version.slice(0, DIGITS), directory).catch(() => undefined);
 
 const roleOf = (path: string) => roles.find(([, pattern]) => pattern.test(path))?.[0];
 

@@ -38,7 +38,12 @@ export class Impact {
   }
 
   has(endpoint: string): boolean {
-    return this.whyAll !== undefined || this.#selected.has(endpoint);
+    return this.whyAll !== undefined || this.runsChange(endpoint);
+  }
+
+  /** Whether a change has selected this very endpoint, and not only all of them. */
+  runsChange(endpoint: string): boolean {
+    return this.#selected.has(endpoint);
   }
 
   add(lines: readonly CoverageLine[], occasion: Occasion): void {

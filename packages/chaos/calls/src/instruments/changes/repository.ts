@@ -31,6 +31,7 @@ export async function openRepository(ref: string, directory: string) {
     list('diff', '--name-only', '--no-renames', `--diff-filter=${filter}`, base, '--');
   return {
     root,
+    base,
     added: await difference('A'),
     deleted: await difference('D'),
     modified: await difference('ad'),

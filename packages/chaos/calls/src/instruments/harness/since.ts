@@ -15,23 +15,31 @@ export interface Affected {
   readonly isWhole: boolean;
 }
 
-/** Follows the functions that run in one experiment with `--since`. */
+/** Follows the changed functions that run in one experiment. `--since` selects by them, and `--for` tests their endpoints first. */
 export class Since {
   readonly #instruments: Instruments;
   readonly #ref: string;
+  /** The files whose functions the adapters report. Undefined where that would change nothing. */
+  readonly watched: { readonly root: string; readonly files: readonly string[] } | undefined;
   readonly #impact: Impact;
   /** By the stacks file of each deployment. */
   readonly #logs = new Map<string, CoverageLog>();
-  #hasToldAll = false;
+  #hasToldAll: boolean;
 
-  constructor(instruments: Instruments, changes: Changes) {
+  /** @param selects otherwise the changes only decide on an order, and the user hears nothing of them */
+  constructor(instruments: Instruments, changes: Changes, selects = true) {
     this.#instruments = instruments;
     this.#ref = changes.ref;
     this.#impact = new Impact(changes);
+    const isTelling = selects ? changes.whyAll === undefined : changes.sources.size > 0;
+    this.watched = isTelling ? { root: changes.root, files: [...changes.sources.keys()] } : undefined;
+    this.#hasToldAll = !selects;
     this.#tellAll();
   }
 
   readonly selects = (endpoint: string): boolean => this.#impact.has(endpoint);
+
+  readonly runsChange = (endpoint: string): boolean => this.#impact.runsChange(endpoint);
 
   get selectsAll(): boolean {
     return this.#impact.whyAll !== undefined;

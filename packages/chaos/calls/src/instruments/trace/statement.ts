@@ -10,6 +10,8 @@ export interface Statement {
   readonly writes: readonly string[];
   /** It makes, alters, drops or truncates a table. */
   readonly isOfSchema?: true;
+  /** It goes to a provider, a mail server or a broker. */
+  readonly isSent?: true;
 }
 
 /** Tests make databases and schemas with random names. */
@@ -39,5 +41,6 @@ export function statementOf(call: TracedCall): Statement {
     writes: writes.length > 0 ? tables(writes) : [to],
     ...(verb && { verb }),
     ...(changesSchema(call) && { isOfSchema: true }),
+    ...(traitsOf(protocol).effect === 'sends' && { isSent: true }),
   };
 }

@@ -1,3 +1,5 @@
+import { sortBy, sumBy } from 'es-toolkit';
+import { changesNumber } from '../../instruments/effects/amounts.ts';
 import { type Call, hasData, keyOf } from '../../instruments/trace/call.ts';
 import { isTurn } from '../../instruments/trace/unscheduled.ts';
 
@@ -69,6 +71,30 @@ export function faultsAt(calls: readonly Call[]): readonly PlannedFault[] {
       isDurable || isTurn(point) ? ranksAtDurableCall[fault] : fault === 'error' && kind === 'write' ? 1 : 4;
     return faults.map((fault) => ({ point, fault, rank: rankOf(fault), isEquivalent: !tells(fault) }));
   });
+}
+
+/** A number that is half moved is worse than a missing row. */
+const WEIGHT_OF_NUMBER = 3;
+
+/**
+ * The error that divides the writes of a request most evenly into those that stay and those that are lost. With `stamp; debit; credit`
+ * it is that of the credit. A request with one commit gets the error of that commit.
+ */
+export function bestFaultAmong<One extends PlannedFault>(
+  faults: readonly One[],
+  calls: readonly Call[],
+): One | undefined {
+  const weightOf = (some: readonly Call[]): number =>
+    sumBy(
+      some.filter(({ kind, isEmpty }) => kind === 'write' && !isEmpty),
+      (call) => (changesNumber(call) ? WEIGHT_OF_NUMBER : 1),
+    );
+  function evennessOf({ point }: PlannedFault): number {
+    const kept = calls.slice(0, calls.indexOf(point)).findLastIndex(({ isDurable }) => isDurable) + 1;
+    return Math.min(weightOf(calls.slice(0, kept)), weightOf(calls.slice(kept)));
+  }
+  const telling = faults.filter(({ point, isEquivalent }) => point.isDurable && !isEquivalent && calls.includes(point));
+  return sortBy(telling, ['rank', (one) => -evennessOf(one)])[0];
 }
 
 /** An outage there leaves the most behind, and ends every retry of the client. */

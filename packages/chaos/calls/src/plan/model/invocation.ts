@@ -1,7 +1,7 @@
 import type { Call } from '@qflow/adapters';
 import { excerptOf, looksRandom } from '@qflow/host/secrets';
 import { type HttpRequest, jsonIn } from '../../instruments/http/message.ts';
-import { withoutIds } from './endpoint-names.ts';
+import { isQuery, withoutIds } from './endpoint-names.ts';
 
 // A plan knows an invocation only through the functions of this file.
 
@@ -19,6 +19,10 @@ export interface Invocation extends HttpRequest, Omit<Partial<Call>, 'kind'> {
 /** Whether it only returns or raises. Nobody reads the value of a task, and that of a function may be anything. */
 export const lacksResponse = ({ kind }: Pick<Partial<Invocation>, 'kind'>): boolean =>
   kind === 'task' || kind === 'command' || kind === 'function';
+
+/** A login or a registration. */
+export const isSignIn = (invocation: Invocation): boolean =>
+  !isQuery(invocation) && /pass(word|phrase)|pwd/i.test(invocation.body.toString('latin1', 0, 4_096));
 
 /** Whether the pause before one invocation can serve that of another test. */
 export const canBorrow = (owner: Invocation, donor: Invocation, hasDjango = false): boolean =>

@@ -47,6 +47,9 @@ export interface Observation extends Pick<Invocation, 'kind' | 'isGuessed' | 'ma
   /** Undefined where no response came. */
   readonly outcome: Outcome | undefined;
   readonly statements: Statements;
+  /** Its durable calls. A test that keeps its transaction open hides them. */
+  readonly commits: number;
+  readonly isSignIn: boolean;
   /** Digests of the names of its fields, and of its masked input. */
   readonly fields: string;
   readonly input: string;

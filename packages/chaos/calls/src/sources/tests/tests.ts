@@ -2,6 +2,7 @@ import { availableParallelism } from 'node:os';
 import { type CaseRun, caseEvents, counted, hasVerdict } from '@qflow/core';
 import type { Application } from '@qflow/systems';
 import { listUnknownWebhooks } from '../../engine/entries/webhooks.ts';
+import { changesSinceVersion, versionOfCode } from '../../instruments/changes/changes.ts';
 import type { Instruments } from '../../instruments/harness/instruments.ts';
 import { asAdvice } from '../../instruments/harness/internal-error.ts';
 import { Since } from '../../instruments/harness/since.ts';
@@ -37,8 +38,6 @@ interface Stages {
   readonly observed: ObservedTests;
   readonly work: TestWork;
   readonly rounds: Rounds;
-  /** The plan grows with each replay, and a path gets its cases with the first request that takes it. */
-  readonly plansOnTheWay: boolean;
 }
 
 /** Tests each path that the project's own tests take. */
@@ -114,7 +113,8 @@ async function observe(
   const { instruments } = first;
   const { run, application } = instruments;
   const given = { only: selection.tests ?? [], startedAtMs };
-  const since = selection.changes && new Since(instruments, selection.changes);
+  const code = versionOfCode(application.hosting.directory);
+  const since = selection.changes ? new Since(instruments, selection.changes) : await sinceLastRun(instruments, code);
   const options = { since, logs, runs, guesses: selection.suites.includes('races') };
   const beganMs = instruments.recorder.nowMs;
   const observed = await pool.whileBusy(first, () => observeTests(first, given, options));
@@ -134,7 +134,7 @@ async function observe(
   if (whyOnlyOne !== null) rounds.useOneWorker(whyOnlyOne);
   if (application.requests.outside?.some(({ records }) => records)) rounds.useOneWorker('"outside" has one recording');
 
-  const filter = new Filter(selection, run.selection, since && affectedIn(observed, since));
+  const filter = new Filter(selection, run.selection, since && selection.changes && affectedIn(observed, since));
   const isPartial = isTimed(selection) || given.only.length > 0 || filter.only !== undefined;
   const requests = new TestRequests(observations, {
     filter,
@@ -144,8 +144,23 @@ async function observe(
     hasRaces: selection.suites.includes('races'),
     baseline: run.baseline,
   });
-  const work = new TestWork(instruments, requests, filter, selection);
-  return { observed, work, rounds, plansOnTheWay: isTimed(selection) };
+  const made = new Set(observations.map(({ endpoint, statements }) => `${endpoint} ${statements.digest}`));
+  const work = new TestWork(instruments, requests, filter, selection, {
+    code: await code,
+    makes: (endpoint, statements) => made.has(`${endpoint} ${statements}`),
+    runsChange: (endpoint) => since?.runsChange(endpoint) === true,
+  });
+  return { observed, work, rounds };
+}
+
+/** Follows the changes since the last run that has tested other code. */
+async function sinceLastRun(instruments: Instruments, code: Promise<string | undefined>): Promise<Since | undefined> {
+  const { run, application } = instruments;
+  const paths = run.earlier?.flatMap((one) => one.paths) ?? [];
+  const present = paths.length > 0 ? await code : undefined;
+  const last = present && paths.findLast((path) => path.code !== present)?.code;
+  const changes = last ? await changesSinceVersion(last, application.hosting.directory) : undefined;
+  return changes && new Since(instruments, changes, false);
 }
 
 function affectedIn({ observations, whyFailed }: ObservedTests, since: Since): ReadonlySet<string> {
@@ -160,13 +175,16 @@ function affectedIn({ observations, whyFailed }: ObservedTests, since: Since): R
   return affected;
 }
 
-async function execute(pool: Pool, { work, rounds, plansOnTheWay }: Stages): Promise<void> {
-  const stops = work.pausePlans().flatMap((pausePlan) => pausePlan.stops);
-  pool.prepare(new Set(stops.map(({ endpoint }) => endpoint)).size);
-  // Only all replays together tell which request is the best of its path, and which partners it has.
-  if (!plansOnTheWay && stops.length > 1) await rounds.run(work, false);
-  work.hasCases = true;
-  for (const _ of work.schedule.passes()) await rounds.run(work, true);
+async function execute(pool: Pool, { work, rounds }: Stages): Promise<void> {
+  const dueStops = () => work.pausePlans().flatMap(({ stops }) => stops);
+  pool.prepare(new Set(dueStops().map(({ endpoint }) => endpoint)).size);
+  for (const _ of work.schedule.passes()) {
+    work.beginReplays();
+    // Only all replays together tell which request is the best of its path, and which partners it has. The best cases need neither.
+    if (!work.schedule.pass.hasOnlyBest && dueStops().length > 1) await rounds.run(work, false);
+    work.beginCases();
+    await rounds.run(work, true);
+  }
 }
 
 const leftOutFor = (tests: readonly string[]) => ({
@@ -221,7 +239,7 @@ function conclude(instruments: Instruments, { observed, work }: Stages, selectio
     throw new Error(WITHOUT_STORE);
 
   schedule.list(rows);
-  schedule.conclude(planned.plan);
+  schedule.conclude(planned.plan, work.unexplored);
   for (const title of coverage.open) {
     const { path } = rows.find((row) => row.title === title) ?? {};
     if (typeof run.selection !== 'object') coverage.end(title, work.whyLost(path?.writes ?? []) ?? reasonAfterMiss());

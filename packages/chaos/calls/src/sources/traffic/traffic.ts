@@ -1,6 +1,6 @@
 import { caseEvents, hasVerdict, mayStayUntested } from '@qflow/core';
 import type { Application } from '@qflow/systems';
-import { isCaseOf } from '../../cases/case-id.ts';
+import { digestOfStatements, isCaseOf } from '../../cases/case-id.ts';
 import type { Subject } from '../../cases/subject.ts';
 import type { Coverage } from '../../engine/coverage.ts';
 import type { Deadline } from '../../engine/deadline.ts';
@@ -8,17 +8,22 @@ import { runSource } from '../../engine/engine.ts';
 import { Subjects } from '../../engine/replay/subject.ts';
 import { Schedule } from '../../engine/schedule.ts';
 import { abilitiesOfServer, type Source } from '../../engine/source.ts';
+import { versionOfCode } from '../../instruments/changes/changes.ts';
 import { titleOfCommand } from '../../instruments/harness/commands.ts';
 import { type Instruments, observing } from '../../instruments/harness/instruments.ts';
 import { Since } from '../../instruments/harness/since.ts';
 import { matchesEndpoint } from '../../instruments/http/routes.ts';
 import { trafficSettingsOf } from '../../instruments/settings.ts';
 import { brief, isAmong } from '../../instruments/trace/call.ts';
+import { isStatement, statementOf } from '../../instruments/trace/statement.ts';
 import type { Timer } from '../../instruments/trace/timers.ts';
 import { type Budget, budgets } from '../../kinds/attempts/budget.ts';
+import type { Present } from '../../plan/earlier-runs.ts';
 import { affectedAmong, Filter } from '../../plan/filter.ts';
 import { type Forecast, forecastOfJob, type Preview } from '../../plan/forecast.ts';
 import type { Job } from '../../plan/jobs.ts';
+import type { Exchange } from '../../plan/model/exchange.ts';
+import { isSignIn } from '../../plan/model/invocation.ts';
 import { explain, Untested, type UntestedReason, untestedReasonOf } from '../../plan/model/untested.ts';
 import { partnersIn } from '../../plan/partners.ts';
 import type { Path } from '../../plan/paths.ts';
@@ -26,6 +31,7 @@ import { type Plan, planOf } from '../../plan/plan.ts';
 import { type Offer, Planner } from '../../plan/planner.ts';
 import { NO_CASE, previewOf } from '../../plan/preview.ts';
 import type { RequestPair } from '../../plan/request-pairs.ts';
+import { riskOf } from '../../plan/risk.ts';
 import type { Selection } from '../../plan/selection.ts';
 import { describeCommands } from '../commands/describe.ts';
 import { momentsOfTraffic } from '../commands/moments.ts';
@@ -55,12 +61,16 @@ export const offerOfTraffic = (application: Application): Offer => ({
   budget: budgets.brief,
 });
 
+const statementsIn = ({ calls }: Exchange) => calls.filter(isStatement).map(statementOf);
+const digestIn = (exchange: Exchange): string => digestOfStatements(statementsIn(exchange));
+
 interface Stages {
   readonly recording: Recording;
   /** The states in which commands may find work. */
   readonly moments: readonly Moment[];
   readonly filter: Filter;
   readonly plan: Plan;
+  readonly present: Present;
 }
 
 /** Records the traffic, and plans its cases. @param isPreview no rewind restarts the server */
@@ -71,12 +81,19 @@ function withPlan<Result>(
   use: (stages: Stages) => Promise<Result>,
 ): Promise<Result> {
   const since = selection.changes && new Since(instruments, selection.changes);
+  const code = versionOfCode(instruments.application.hosting.directory);
   async function plan(recording: Recording): Promise<Result> {
     const moments = await momentsOfTraffic(recording, isPreview ? false : undefined);
     const affected = since && affectedAmong(await reachesIn(recording, moments, since), since.selects);
     if (affected) since.report([...affected], recording.isWhole);
     const filter = new Filter(selection, instruments.run.selection, affected);
-    return use({ recording, moments, filter, plan: planOf(recording, filter) });
+    const present: Present = {
+      code: await code,
+      makes: (endpoint, statements) =>
+        recording.traffic.exchanges.some((one) => one.endpoint === endpoint && digestIn(one) === statements),
+      runsChange: (endpoint) => since?.runsChange(endpoint) === true,
+    };
+    return use({ recording, moments, filter, plan: planOf(recording, filter), present });
   }
   return withRecording(instruments, plan, selection, since);
 }
@@ -132,11 +149,19 @@ class TrafficSource implements Source {
   readonly #replays = new Map<Path, boolean>();
 
   constructor(stages: Stages, selection: Selection) {
-    const { recording, moments, filter } = stages;
+    const { recording, moments, filter, present } = stages;
     const { instruments, known } = recording;
     const offer = offerOfTraffic(instruments.application);
     const forecastOf = forecaster(recording, selection, new Planner(offer));
-    this.#schedule = new Schedule(instruments, { selection, known: () => known, msOf: (job) => forecastOf(job).ms });
+    this.#schedule = new Schedule(instruments, {
+      selection,
+      present,
+      known: () => known,
+      msOf: (job) => forecastOf(job).ms,
+      riskOf: (sample) =>
+        riskOf({ ...sample, statements: statementsIn(sample), isSignIn: isSignIn(sample.invocation) }, recording.usage),
+      statementsOf: digestIn,
+    });
     this.abilities = offer.abilities;
     this.budget = offer.budget;
     this.coverage = this.#schedule.coverage;

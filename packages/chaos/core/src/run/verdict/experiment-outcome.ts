@@ -25,6 +25,7 @@ import type {
   FaultRecord,
   ResilientBehavior,
 } from '../../result/result.ts';
+import type { EarlierEndpoint } from '../../result/tested-path.ts';
 import type { ChaosTestConfig } from '../../settings/settings.ts';
 import { unlessLapsed } from '../injection/lapse.ts';
 import type { Overload } from '../overload.ts';
@@ -132,6 +133,7 @@ export function closing(
     }),
     ...(experiment.cases?.rewinds && { endpoints: endpointsIn(history) }),
     ...testsIn(history),
+    ...earlierIn(history),
     ...(isPartial(stage, history) && { isPartial: true }),
     ...leftOutOf(stage, history),
     ...(stage.liveness === null ? {} : { liveness: stage.liveness }),
@@ -250,6 +252,11 @@ function waitsIn(history: History): Record<string, number> {
   for (const [wait, ms] of valuesOfEvents<Record<string, number>>(history, caseEvents.waits).flatMap(Object.entries))
     sums.set(wait, (sums.get(wait) ?? 0) + ms);
   return Object.fromEntries([...sums].sort(([, one], [, other]) => other - one));
+}
+
+function earlierIn(history: History) {
+  const earlier = valuesOfEvents<EarlierEndpoint>(history, caseEvents.earlier);
+  return earlier.length > 0 && { earlier: [...earlier] };
 }
 
 function testsIn(history: History) {

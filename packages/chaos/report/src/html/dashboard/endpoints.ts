@@ -1,5 +1,6 @@
 import type { ChaosTestResults, EndpointResult, PathResult } from '@qflow/core';
 import { endpointCounts, endpointsOfRun, endpointWord, isToldByPath } from '../../cases/endpoints.ts';
+import { earlierCoverageOf } from '../../history/tested-paths.ts';
 import { type Markup, markup } from '../../markup.ts';
 
 const tones = { passed: 'pass', failed: 'fail', untested: 'inconclusive', skipped: 'untested' } as const;
@@ -36,5 +37,5 @@ export function endpointsCard(result: ChaosTestResults): Markup {
   const endpoints = endpointsOfRun(result);
   const others = endpoints.slice(MOST_SHOWN);
   return markup`<section class="card"><h2>${endpointCounts(endpoints)}</h2>
-${table(endpoints.slice(0, MOST_SHOWN))}${others.length === 0 ? '' : markup`<details><summary>${others.length} more</summary>${table(others)}</details>`}</section>`;
+${earlierCoverageOf(result).map((sentence) => markup`<p>${sentence}</p>`)}${table(endpoints.slice(0, MOST_SHOWN))}${others.length === 0 ? '' : markup`<details><summary>${others.length} more</summary>${table(others)}</details>`}</section>`;
 }

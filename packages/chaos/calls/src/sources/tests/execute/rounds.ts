@@ -14,6 +14,7 @@ import type { Given } from '../worker/command.ts';
 import type { Confinement } from '../worker/confinement.ts';
 import type { Worker } from '../worker/worker.ts';
 import { Attempts, type Way } from './attempts.ts';
+import { Batches } from './batches.ts';
 import { deal, type PausePlan } from './pause-plan.ts';
 import type { Pool } from './pool.ts';
 import { type Round, RoundWorker } from './round-worker.ts';
@@ -39,7 +40,7 @@ export const offerOfTests = (forks: boolean): Offer => ({
 export interface Work extends Pick<Round, 'isSkipped' | 'isLate' | 'onReplay' | 'onUntested'> {
   readonly schedule: Schedule;
   readonly suites: readonly Suite[];
-  /** The pause plans that are still due. */
+  /** The pause plans that are still due, the most urgent first. */
   pausePlans(): readonly PausePlan[];
   /** Lets the next pause plan to this test leave out the stops that this one has reached. False: it cannot. */
   shorten(pausePlan: PausePlan): boolean;
@@ -81,11 +82,17 @@ export class Rounds {
 
   /** @param hasCases otherwise the pause plans only make replays */
   async run(work: Work, hasCases: boolean): Promise<void> {
+    const batches = new Batches(this.#pool.size);
     for (let due = work.pausePlans(); due.length > 0 && !work.isLate(); due = work.pausePlans()) {
-      const way = this.#attempts.firstWayOf(due.map(({ carrier }) => carrier));
+      const { leftMs } = work.schedule.deadline;
+      const size = hasCases ? batches.sizeOf(due.length, leftMs) : due.length;
+      // A test that needs another way has to wait only while it is less urgent than half of the batch.
+      const urgent = size < due.length ? due.slice(0, Math.ceil(size / 2)) : due;
+      const way = this.#attempts.firstWayOf(urgent.map(({ carrier }) => carrier));
       const pausePlans = due
         .filter(({ carrier }) => this.#attempts.wayOf(carrier) === way)
-        .slice(0, this.#mostPausePlans);
+        .slice(0, Math.min(size, this.#mostPausePlans));
+      const beganMs = performance.now();
       const stops = pausePlans.flatMap((pausePlan) => pausePlan.stops).length;
       // Replays never wait, so they gain nothing from more workers than cores.
       const useful = hasCases
@@ -100,6 +107,7 @@ export class Rounds {
       await allOrFirstError(workers.slice(0, shares.length), (worker, place) =>
         this.#runOn(worker, roundWorkers[place]!, shares[place]!, way, work),
       );
+      batches.note(pausePlans.length, performance.now() - beganMs);
       if (!round.isLate() && !workers.some(({ isRetired }) => isRetired)) this.#review(shares, roundWorkers, way, work);
     }
   }

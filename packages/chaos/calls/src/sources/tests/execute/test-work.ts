@@ -4,6 +4,7 @@ import { Schedule } from '../../../engine/schedule.ts';
 import type { Instruments } from '../../../instruments/harness/instruments.ts';
 import type { ForeignKey } from '../../../instruments/state/stores.ts';
 import type { Suite } from '../../../kinds/kind.ts';
+import type { Present } from '../../../plan/earlier-runs.ts';
 import type { Filter } from '../../../plan/filter.ts';
 import { forecastOfJob } from '../../../plan/forecast.ts';
 import type { Job } from '../../../plan/jobs.ts';
@@ -22,6 +23,8 @@ import { offerOfTests, type Work } from './rounds.ts';
 
 /** A request may take another path in each run. After so many pauses without a job, it gets no more. */
 const MOST_VAIN_PAUSES = 3;
+/** Of the time that is left, the replays before the cases of a pass may take so much. The others follow between the cases. */
+const SHARE_OF_REPLAYS = 1 / 3;
 
 /**
  * The replays and the jobs that the requests of the tests need. For tests, planning and execution are a loop.
@@ -32,8 +35,10 @@ const MOST_VAIN_PAUSES = 3;
 export class TestWork implements Work {
   readonly schedule: Schedule;
   readonly suites: readonly Suite[];
-  /** Until then, pauses only make replays. */
-  hasCases = false;
+  /** Otherwise pauses only make replays. */
+  #hasCases = false;
+  /** The replays of a pass end when so much time is left. */
+  #replaysEndAtMs = Number.NEGATIVE_INFINITY;
   readonly #instruments: Instruments;
   readonly #requests: TestRequests;
   readonly #filter: Filter;
@@ -46,14 +51,23 @@ export class TestWork implements Work {
   readonly #foreignKeys = new Map<string, ForeignKey>();
   #planned: { readonly observed: ObservedInTests; readonly plan: Plan } | undefined;
 
-  constructor(instruments: Instruments, requests: TestRequests, filter: Filter, selection: Selection) {
+  constructor(
+    instruments: Instruments,
+    requests: TestRequests,
+    filter: Filter,
+    selection: Selection,
+    present: Present,
+  ) {
     this.#instruments = instruments;
     this.#requests = requests;
     this.#filter = filter;
     this.suites = selection.suites;
     this.schedule = new Schedule(instruments, {
       selection,
+      present,
       explain: explainInTests,
+      riskOf: (sample) => requests.riskOf(requests.of(sample)),
+      statementsOf: (sample) => requests.of(sample).statements.digest,
       known: () => this.planned.observed.known,
       msOf: (job) => this.forecastOf(job).ms,
       isLost: (exchange) => this.#lost.has(requests.of(exchange).key),
@@ -87,23 +101,55 @@ export class TestWork implements Work {
 
   readonly isSkipped = (endpoint: string): boolean => this.#requests.isSkipped(endpoint);
 
-  readonly isLate = (): boolean => this.schedule.deadline.isOver;
+  readonly isLate = (): boolean => {
+    const { isOver, leftMs } = this.schedule.deadline;
+    return isOver || (!this.#hasCases && leftMs < this.#replaysEndAtMs);
+  };
+
+  beginReplays(): void {
+    const { leftMs } = this.schedule.deadline;
+    this.#hasCases = false;
+    this.#replaysEndAtMs = (1 - SHARE_OF_REPLAYS) * Math.max(0, leftMs);
+  }
+
+  beginCases(): void {
+    this.#hasCases = true;
+  }
+
+  /** The endpoints with a request that still lacks its replay. */
+  get unexplored(): readonly string[] {
+    return this.#requests.dueReplays(this.#replayLog, []).map(({ endpoint }) => endpoint);
+  }
 
   readonly isIndispensable = (observation: Observation): boolean =>
     !observation.isGuessed &&
     (this.#requests.isIndispensable(observation, this.#replayLog) ||
-      (this.hasCases &&
+      (this.#hasCases &&
         this.#dueJobs().some(({ sample, hasOwnCases }) => hasOwnCases && sample.key === observation.key)));
 
   pausePlans(): readonly PausePlan[] {
-    const { coverage, ledger } = this.schedule;
-    if (this.#filter.only !== undefined && ledger.hasRunCase) return [];
-    const untested = this.hasCases
-      ? this.planned.plan.paths.filter(({ title }) => coverage.outcomeOf(title) === 'untested')
+    const { schedule } = this;
+    if (this.#filter.only !== undefined && schedule.ledger.hasRunCase) return [];
+    const ofReplays = this.#dueReplays().map((stops) => {
+      const all = stops.map((stop) => ({ endpoint: stop.endpoint, risk: this.#requests.riskOf(stop) }));
+      return { stops, ranked: schedule.inOrder(all, (one) => one)[0]! };
+    });
+    const jobs = this.#hasCases ? this.#dueJobs() : [];
+    const ofJobs = jobs.map((job) => ({ stops: this.#stopsOf(job), ranked: schedule.rankedOf(job) }));
+    return schedule.inOrder([...ofJobs, ...ofReplays], ({ ranked }) => ranked).map(({ stops }) => pausePlanOf(stops));
+  }
+
+  /** The requests to replay in this pass, in groups that share a visit to their test. */
+  #dueReplays(): readonly NonEmpty<Observation>[] {
+    const { schedule } = this;
+    const requests = this.#requests;
+    const untested = this.#hasCases
+      ? this.planned.plan.paths.filter(({ title }) => schedule.coverage.outcomeOf(title) === 'untested')
       : [];
-    const ofReplays = groupsOf(this.#requests.dueReplays(this.#replayLog, untested), ({ carrier = '' }) => carrier);
-    const ofJobs = this.hasCases ? this.#dueJobs().map((job) => this.#stopsOf(job)) : [];
-    return [...ofReplays, ...ofJobs].map(pausePlanOf);
+    const due = requests.dueReplays(this.#replayLog, untested).filter(({ endpoint }) => schedule.wants(endpoint));
+    if (!schedule.pass.hasOnlyBest) return groupsOf(due, ({ carrier = '' }) => carrier);
+    // Each gets its cases in the same pause, so the login of a risky test has to wait for its own turn.
+    return due.filter((one) => requests.isFirstChoice(one)).map((one) => [one]);
   }
 
   shorten({ stops }: PausePlan): boolean {
@@ -131,7 +177,7 @@ export class TestWork implements Work {
       replays.set(replay.key, replay);
       this.#planned = undefined;
     }
-    if (!this.hasCases) return run.onCase(`planning: ${replays.size} requests replayed`, 0, 0);
+    if (!this.#hasCases) return run.onCase(`planning: ${replays.size} requests replayed`, 0, 0);
 
     let hasRun = false;
     const next = () => this.#dueJobs().flatMap((job) => this.#runnableIn(job, replay, pauses) ?? [])[0];
@@ -148,10 +194,10 @@ export class TestWork implements Work {
   #run(job: Job, pauses: Pauses): AsyncIterable<Subject> {
     const { schedule } = this;
     const { observed } = this.planned;
-    return schedule.run(job, (pass) =>
+    return schedule.run(job, () =>
       pauses.subjectOf(job, {
         observed,
-        hasRaces: this.suites.includes('races') && pass !== 'faults',
+        hasRaces: this.suites.includes('races'),
         logins: () => this.#requests.loginsBeside(this.#requests.of(job.sample)),
         isSkipped: this.isSkipped,
         isHabit: ({ effect }) => effect !== undefined && observed.isCommonToReads(effect),
@@ -165,7 +211,9 @@ export class TestWork implements Work {
     this.schedule.list(plan.rows.filter(({ path }) => path !== undefined));
     const isReachable = (exchange: Exchange): boolean => this.#isReachable(this.#requests.of(exchange));
     const pairings = plan.pairings.filter(({ alternatives }) => alternatives.some(({ first }) => isReachable(first)));
-    this.schedule.progress.unplanned = this.#requests.countUnplanned(this.#replayLog);
+    this.schedule.progress.unplanned = this.#requests.countUnplanned(this.#replayLog, (endpoint) =>
+      this.schedule.wants(endpoint),
+    );
     const jobs = this.schedule.due({ ...plan, pairings });
     return jobs.filter(({ path }) => !this.#requests.awaitsKnownTest(path, this.#replayLog));
   }

@@ -10,6 +10,8 @@ export class CallLog {
   readonly table = new StatementTable();
   /** Its periods are the lists of `collectIn`. */
   readonly uncommitted = new Uncommitted<Statement[] | undefined>();
+  /** The number of durable calls, by the same lists. */
+  readonly commits = new WeakMap<readonly Statement[], number>();
   hasMissedTable = false;
   /** The proxies have dropped calls, since too many came between two readings. */
   hasGaps = false;
@@ -45,6 +47,7 @@ export class CallLog {
       this.hasMissedTable ||= call.error === 'missing-table';
       const { calls } = this.#periods.findLast(({ fromNs }) => fromNs <= call.startNs) ?? {};
       this.uncommitted.note(call, calls);
+      if (calls && call.isDurable) this.commits.set(calls, (this.commits.get(calls) ?? 0) + 1);
       const statement = calls && this.table.of(call);
       if (statement && !calls.includes(statement)) calls.push(statement);
     }

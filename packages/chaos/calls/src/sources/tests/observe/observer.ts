@@ -11,7 +11,7 @@ import type { Since } from '../../../instruments/harness/since.ts';
 import { jsonIn } from '../../../instruments/http/message.ts';
 import type { Statement } from '../../../instruments/trace/statement.ts';
 import { isQuery } from '../../../plan/model/endpoint-names.ts';
-import { fieldsOf, lacksResponse, steadyInputOf } from '../../../plan/model/invocation.ts';
+import { fieldsOf, isSignIn, lacksResponse, steadyInputOf } from '../../../plan/model/invocation.ts';
 import type { UntestedReason } from '../../../plan/model/untested.ts';
 import { loginOf } from '../../../plan/model/values.ts';
 import type { Observation, Outcome } from '../observation.ts';
@@ -34,7 +34,7 @@ export interface ObservedTest {
   readonly calls: Statement[];
 }
 
-interface Seen extends Omit<Observation, 'statements' | 'carrier'> {
+interface Seen extends Omit<Observation, 'statements' | 'commits' | 'carrier'> {
   readonly calls: Statement[];
   readonly pid: number;
   /** Its adapter can run cases although its test has an open transaction. */
@@ -194,6 +194,7 @@ export class Observer implements Follower {
         !mayBeInTransaction && { isRepeatable: false, untestedReason: UNSHARED_TRANSACTION }),
       carrier: carrierOf(seen.test),
       statements: this.calls.table.setOf(calls),
+      commits: this.calls.commits.get(calls) ?? 0,
     }));
   }
 
@@ -241,6 +242,7 @@ export class Observer implements Follower {
       fields: digestOf(Object.keys(fieldsOf(invocation)).sort().join()),
       input: digestOf(steadyInputOf(invocation)),
       login: loginOf(invocation),
+      isSignIn: isSignIn(invocation),
       reads: reads.map((read) => read.endpoint),
       isRepeatable: canBeSent(announced) && untestedReason === undefined,
       untestedReason: isWhole ? untestedReason : { cause: 'too-large' },

@@ -1,5 +1,5 @@
 import type { TracedCall } from '@qflow/core';
-import { digestOf } from '../../../cases/case-id.ts';
+import { digestOfStatements } from '../../../cases/case-id.ts';
 import { isStatement, type Statement, statementOf, verbOf } from '../../../instruments/trace/statement.ts';
 import type { Statements } from '../observation.ts';
 
@@ -19,9 +19,7 @@ export class StatementTable {
   }
 
   setOf(all: readonly Statement[]): Statements {
-    const digest = (some: readonly Statement[]): string =>
-      digestOf(sortedSet(some.map(({ verb, shape }) => `${verb} ${shape}`)).join('\n'));
-    const key = digest(all);
+    const key = digestOfStatements(all);
     const known = this.#sets.get(key);
     if (known !== undefined) return known;
     const tablesOf = (...verbs: readonly Statement['verb'][]) =>
@@ -33,7 +31,7 @@ export class StatementTable {
     const set = {
       all: [...new Set(all)],
       digest: key,
-      digestOfWrites: digest(all.filter(({ verb }) => verb !== undefined)),
+      digestOfWrites: digestOfStatements(all.filter(({ verb }) => verb !== undefined)),
       summary,
       mayUseUp: tablesOf('adds').length > 0 || tablesOf('changes').some((table) => !removes.includes(table)),
     };

@@ -58,7 +58,8 @@ export async function observeTests(
   const stores = await worker.freshStores();
   const observer = new Observer(worker.instruments, stores, since);
   const command = new TestRun(worker.server, stores, observer);
-  const observe = () => observer.calls.during(command.pauses({ ...given, isObserving: true }).next());
+  const observe = () =>
+    observer.calls.during(command.pauses({ ...given, isObserving: true, watched: since?.watched }).next());
   // The workers get the answers that the providers give now.
   await outside.record(observe);
 

@@ -29,6 +29,8 @@ function requestsOf([test, ...lines]: Test) {
       ...{ key, test, carrier: test, endpoint, isRead, hasRoute: true, isRepeatable: true },
       ...{ isShared: false, isEvent: false, mayWriteLate: false, fields: '', input: lines[place]!, reads: [] },
       kind: 'request',
+      commits: 1,
+      isSignIn: false,
       outcome: Object(response),
       statements: { all, digest: summary, digestOfWrites: summary, summary, mayUseUp: summary !== '' },
     };
@@ -175,7 +177,13 @@ test('a likely partner that meets no row in one test gets a try in its own', () 
     ['b', 'DELETE /members/{member} 200 -members:1'],
   ]);
   const [{ key }] = jobsOf(plan).flatMap(({ borrowings }) => borrowings) as [Borrowing];
-  const past = { samples: new Map(), pairings: new Set<string>(), isUntested: () => false, isLost: () => false };
+  const past = {
+    samples: new Map(),
+    unfinished: new Map(),
+    pairings: new Set<string>(),
+    isUntested: () => false,
+    isLost: () => false,
+  };
   const ownersAfter = (hasMet: boolean) =>
     jobsOf(plan, { ...past, borrowings: new Map([[key, hasMet]]) }).flatMap(({ sample, borrowings }) =>
       borrowings.map(() => sample.endpoint),

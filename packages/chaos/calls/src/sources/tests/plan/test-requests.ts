@@ -1,5 +1,6 @@
 import { groupsOf, type KnownCoverage, KnownTraffic, type NonEmpty } from '@qflow/core';
 import { digestOf } from '../../../cases/case-id.ts';
+import { getOrInsert } from '../../../instruments/get-or-insert.ts';
 import { matchesEndpoint } from '../../../instruments/http/routes.ts';
 import type { ForeignKey } from '../../../instruments/state/stores.ts';
 import { ACROSS_TESTS, conflictOf } from '../../../plan/conflicts/conflict.ts';
@@ -11,6 +12,7 @@ import type { LoginOfTest } from '../../../plan/model/values.ts';
 import { Usage } from '../../../plan/noise.ts';
 import { type Observed, type Planned, plannedPath, type Untestable } from '../../../plan/observed.ts';
 import { nameOfPath, type Path, Paths, pathWith, type Samples } from '../../../plan/paths.ts';
+import { riskOf } from '../../../plan/risk.ts';
 import { hasSucceeded, type Observation, type Replay, type ReplayLog } from '../observation.ts';
 import {
   accessOf,
@@ -56,6 +58,8 @@ export class TestRequests {
   readonly #replays: ReadonlySet<Observation>;
   readonly #limits: readonly Observation[];
   readonly #usage: Usage;
+  readonly #firstChoices: ReadonlySet<Observation>;
+  readonly #risks = new Map<Observation, number>();
 
   constructor(observations: readonly Observation[], choice: TestChoice) {
     const { baseline, names, isPartial, filter, hasRaces } = choice;
@@ -79,6 +83,7 @@ export class TestRequests {
       !wants(first.endpoint) && wanted.some(([other]) => conflictOf(accessOf(first), accessOf(other), ACROSS_TESTS));
     const partners = hasRaces ? this.#groups.filter(isPartner) : [];
     this.#limits = hasRaces ? replaysForLimits(sendable).filter(({ endpoint }) => wants(endpoint)) : [];
+    this.#firstChoices = new Set(wanted.flatMap((group) => [group[0], ...knownIn(group, this.known)]));
     this.#replays = new Set([
       ...this.#limits,
       ...wanted.flatMap((group) => [...chooseReplays(group, false), ...knownIn(group, this.known)]),
@@ -132,12 +137,22 @@ export class TestRequests {
     );
   }
 
+  /** Whether it stands for its group, or the baseline file has its test. Other replays only look for further paths and partners. */
+  isFirstChoice(observation: Observation): boolean {
+    return this.#firstChoices.has(observation);
+  }
+
+  riskOf(observation: Observation): number {
+    const request = { ...observation, statements: observation.statements.all };
+    return getOrInsert(this.#risks, observation, () => riskOf(request, this.#usage));
+  }
+
   /** The number of paths that the replays still to come will probably add. */
-  countUnplanned({ replays, untestedReasons }: ReplayLog): number {
+  countUnplanned({ replays, untestedReasons }: ReplayLog, wants: (endpoint: string) => boolean): number {
     const isOpen = ({ key }: Observation): boolean => !replays.has(key) && !untestedReasons.has(key);
     return this.#groups.filter((group) => {
       const { endpoint, statements } = group[0];
-      const isDue = this.#choice.filter.causeFor(endpoint, endpoint, false) === 'cut-short';
+      const isDue = wants(endpoint) && this.#choice.filter.causeFor(endpoint, endpoint, false) === 'cut-short';
       return isDue && statements.summary !== '' && group.every(isOpen);
     }).length;
   }

@@ -14,6 +14,7 @@ import {
 import type { Cluster, ProgramExit, Sandbox } from '@qflow/core';
 import type { Application } from '@qflow/systems';
 import { stacksFileOf } from '../../../instruments/code/stacks-file.ts';
+import type { Since } from '../../../instruments/harness/since.ts';
 import { firstNodeOf, testsOf } from '../../../instruments/settings.ts';
 import { UNBOUNDED_MS } from '../../traffic/recorder/sender.ts';
 import { lastPartOf } from '../named-functions.ts';
@@ -33,6 +34,7 @@ const CONTAINERS_ON_LOOPBACK = {
 /** The part of the settings that the caller of a command decides on. */
 export type Given = Pick<TestSettings, 'only' | 'startedAtMs' | 'isObserving' | 'isMigrated'> & {
   readonly chosen?: Chosen | undefined;
+  readonly watched?: Since['watched'];
   readonly sandbox?: Sandbox | undefined;
   /** See `Confinement`. */
   readonly closedPorts?: readonly number[] | undefined;
@@ -47,7 +49,7 @@ export async function runTests(
   application: Application,
   cluster: Cluster,
   stores: OwnStores,
-  { chosen, sandbox, closedPorts, ...given }: Given & Pick<TestSettings, 'port' | 'token'>,
+  { chosen, sandbox, closedPorts, watched, ...given }: Given & Pick<TestSettings, 'port' | 'token'>,
   signal: AbortSignal,
 ): Promise<ProgramExit> {
   if (cluster.commands === undefined)
@@ -62,7 +64,6 @@ export async function runTests(
   for (const [name, text] of Object.entries(env)) own[name] = fill(text);
   const others = calls.filter((name) => !stores.addresses.some((store) => store.name === name));
   const stacksFile = stacksFileOf(cluster)!;
-  const watched = given.isObserving ? hosting.coverage?.watched : undefined;
   const chosenFile = chosen && `${stacksFile}.chosen`;
   if (chosenFile) await writeFile(chosenFile, JSON.stringify(chosen), { mode: 0o600 });
   const servicePorts = others.map((name) => Number(fill(`{${name}.port}`)));

@@ -4,8 +4,8 @@ import { groupsOf } from '@qflow/core';
 import { leavesOf } from '@qflow/systems';
 import { type HttpResponse, jsonIn } from '../../../instruments/http/message.ts';
 import type { Checkpoint } from '../../../instruments/rewind/timeline.ts';
-import { isQuery } from '../../../plan/model/endpoint-names.ts';
 import { footprintIn, isSuccess } from '../../../plan/model/exchange.ts';
+import { isSignIn } from '../../../plan/model/invocation.ts';
 import { type Found, isSameRow, type Rows } from '../../../plan/model/rows.ts';
 import { type LoginOfTest, loginOf, valuesIn, withHeaders, withLogin, withValues } from '../../../plan/model/values.ts';
 import type { Replay } from '../observation.ts';
@@ -37,9 +37,6 @@ export interface LoginCandidate {
   /** The state that has this user, where the test lacks one. */
   readonly from?: Checkpoint;
 }
-
-export const isSignIn = ({ invocation }: Sendable): boolean =>
-  !isQuery(invocation) && /pass(word|phrase)|pwd/i.test(invocation.body.toString('latin1', 0, 4_096));
 
 /** The cookies that a response sets, by their names. */
 export const cookiesOf = (response: HttpResponse | undefined): ReadonlyMap<string, string> =>
@@ -77,7 +74,7 @@ export async function* withOtherUsers(
   yield* withOtherRows(request, own, trials.rows);
   if (own.invocation.kind !== 'request') return;
   if (own.hasDjango) yield* withUsersOfDjango(request, trials);
-  if (Object.keys(login).length === 0 || isSignIn(own)) return;
+  if (Object.keys(login).length === 0 || isSignIn(own.invocation)) return;
   for (const signIns of signInsOfOthers(trials)) yield await withNewLogin(request, signIns, trials);
 }
 

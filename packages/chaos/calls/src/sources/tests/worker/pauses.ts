@@ -10,13 +10,13 @@ import { Traffic } from '../../../plan/endpoints.ts';
 import type { Borrowing, Job } from '../../../plan/jobs.ts';
 import { isQuery } from '../../../plan/model/endpoint-names.ts';
 import { type Exchange, isSuccess, type Write } from '../../../plan/model/exchange.ts';
+import { isSignIn } from '../../../plan/model/invocation.ts';
 import type { Rows } from '../../../plan/model/rows.ts';
 import { Untested } from '../../../plan/model/untested.ts';
 import type { Observed } from '../../../plan/observed.ts';
 import { nameOfPath, pathWith } from '../../../plan/paths.ts';
 import { FARTHEST, type RequestPair, requestPairsIn } from '../../../plan/request-pairs.ts';
 import type { Replay } from '../observation.ts';
-import { isSignIn } from './logins.ts';
 import { type Pause, pairsWithBorrowed, pairsWithCopies } from './partners.ts';
 import { canBeSent, type ReplayResult, replayOnce } from './replay.ts';
 import type { PausedServer } from './server.ts';
@@ -75,7 +75,7 @@ export class Pauses {
     if (isQuery(announced.invocation)) this.#reads = [...this.#reads, announced].slice(-MOST_READS);
     if (announced.invocation.kind !== 'request') return;
     this.#earlier = [...this.#earlier, announced].slice(-FARTHEST);
-    if (isSignIn(announced))
+    if (isSignIn(announced.invocation))
       this.#signIns = [...this.#signIns.filter((one) => endpointOf(one) !== endpoint), announced].slice(-MOST_SIGN_INS);
   }
 
