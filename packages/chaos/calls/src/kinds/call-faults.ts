@@ -36,7 +36,7 @@ export const callFaults: FaultKind = {
     return specs.map((spec) => ({
       whenBrief: priorityOf(briefRankOf(spec), quotaOfFaults),
       ...spec,
-      ...(spec === best && { isBest: true }),
+      ...(spec === best && { isBest: true, isAlways: true }),
     }));
   },
   caseOf({ point, fault }, context, model) {

@@ -6,11 +6,18 @@ import { type EarlierEndpoint, type EarlierRun, groupsOf, type TestedPath } from
 // the coupons come first, then the carts, and the orders last. If someone has changed the code of the orders, those come first.
 // An earlier run only decides on the order. It never gives a path a verdict.
 
-/** `unfinished`: it has had only its best cases. A path whose further cases were cut counts as `tested`, or it might use up every run. */
-export type Standing = 'failed' | 'changed' | 'untried' | 'unfinished' | 'tested';
+/** `cut`: the time has ended during its further cases. `unfinished`: it has had only its best ones. */
+export type Standing = 'failed' | 'changed' | 'cut' | 'untried' | 'unfinished' | 'tested';
 
 /** A lower one comes first. */
-const URGENCY: Readonly<Record<Standing, number>> = { failed: 0, changed: 1, untried: 2, unfinished: 2, tested: 3 };
+const URGENCY: Readonly<Record<Standing, number>> = {
+  failed: 0,
+  changed: 1,
+  cut: 2,
+  untried: 3,
+  unfinished: 3,
+  tested: 4,
+};
 
 /** The project as this run sees it. */
 export interface Present {
@@ -21,12 +28,19 @@ export interface Present {
   runsChange(endpoint: string): boolean;
 }
 
-type Remembered = TestedPath & { readonly at: string };
+interface Remembered extends TestedPath {
+  readonly at: string;
+  /** Two runs in a row have ended during its cases. It waits for its turn as if it were tested, or it might use up every run. */
+  readonly isTooLong?: boolean;
+}
 
-/** A failure stays until the path has had all its cases again. */
 function latestOf(earlier: Remembered | undefined, later: Remembered): Remembered {
-  const isOpen = later.extent === 'none' || (earlier?.hasFailed && !later.hasFailed && later.extent !== 'all');
-  return isOpen ? (earlier ?? later) : later;
+  if (earlier === undefined || later.hasFailed || later.extent === 'all') return later;
+  // A failure stays until the path has had all its cases again.
+  if (earlier.hasFailed || later.extent === 'none') return earlier;
+  if (earlier.extent === 'all' && earlier.code === later.code && earlier.statements === later.statements)
+    return earlier;
+  return { ...later, isTooLong: earlier.extent === 'some' && later.extent === 'some' };
 }
 
 export class EarlierRuns {
@@ -54,6 +68,7 @@ export class EarlierRuns {
     // A change may give a path another id.
     if ((paths.length > 0 ? paths : this.#pathsOf(endpoint)).some((path) => this.#hasChanged(path))) return 'changed';
     if (paths.length === 0 || paths.some(({ extent }) => extent === 'none')) return 'untried';
+    if (paths.some(({ extent, isTooLong }) => extent === 'some' && !isTooLong)) return 'cut';
     return paths.some(({ extent }) => extent === 'best') ? 'unfinished' : 'tested';
   }
 

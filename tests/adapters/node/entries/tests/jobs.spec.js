@@ -11,9 +11,11 @@ it('a processor', async () => {
 });
 
 it('a worker', async () => {
+  // Calls are assigned by their time, so those of a starting worker would make `addItem` look like an entry.
+  const id = await addItem(3);
   const { queue, worker } = startQueue();
   const completed = once(worker, 'completed');
-  await queue.add('order', { id: await addItem(3), count: 2 });
+  await queue.add('order', { id, count: 2 });
   assert.equal((await completed)[1], true);
   await Promise.all([worker.close(), queue.close()]);
 });
