@@ -105,7 +105,7 @@ const pureLibraries = {
   'qflow/sandbox': [],
   'qflow/engine': ['yaml', 'yjs', 'multiformats'],
   'chaos/checkers': [],
-  'chaos/core': ['zod', 'fastest-levenshtein', 'd3-array', 'es-toolkit'],
+  'chaos/core': ['zod', 'fastest-levenshtein', 'es-toolkit'],
   'qflow/plugin': ['zod'],
   'chaos/suites': [],
 };

@@ -2,15 +2,15 @@
 // not read the rest can read this: no syntax here that Node.js 6 lacks.
 'use strict';
 
-/** The same as "engines" in package.json. */
+/** Node.js 24.15 passes for the sake of the wheel: PyPI has no newer one for its extra. */
 function isSupported(version) {
   const parts = version.split('.').map(Number);
-  return parts[0] >= 22 || (parts[0] === 20 && parts[1] >= 19);
+  return parts[0] > 24 || (parts[0] === 24 && parts[1] >= 15);
 }
 
 function requireNode(program) {
   if (isSupported(process.versions.node)) return;
-  console.error(`${program} needs Node.js 20.19, 22 or newer; this is ${process.versions.node}.`);
+  console.error(`${program} needs Node.js 26 or newer; this is ${process.versions.node}.`);
   process.exit(2);
 }
 

@@ -21,7 +21,7 @@ export const inventory = () => ({
   fuseUsers: fuseUsers(),
   interfaces: readdirSync('/sys/class/net'),
   ipc: linesOf('ipcs'),
-  // Node.js 22 and later keep compiled code in /tmp.
+  // Node.js keeps compiled code in /tmp.
   files: ['.', '/tmp', '/var/tmp', '/dev/shm'].flatMap((folder) =>
     readdirSync(folder)
       .filter((name) => name !== 'node-compile-cache')

@@ -13,7 +13,7 @@ jobs:
     timeout-minutes: 90
     # The tests install Debian's servers, and need namespaces and FUSE.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init
     steps:
       - uses: actions/checkout@v4

@@ -29,10 +29,10 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v4
         with:
-          node-version: 22
+          node-version: 26
       - uses: actions/setup-python@v5
         with:
-          python-version: "3.12"
+          python-version: "3.15"
       - run: brew install postgresql@17
       - run: npm ci --no-audit --no-fund
       - run: npm run build
@@ -49,7 +49,7 @@ jobs:
     timeout-minutes: 90
     # The tests install Debian's servers, and need namespaces and FUSE.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init
     steps:
       - uses: actions/checkout@v4

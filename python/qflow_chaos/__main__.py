@@ -41,7 +41,7 @@ def main() -> NoReturn:
         if defect is None:
             # PATH stays as it is, so that the tests get the project's Python, and not that of this launcher.
             os.execv(node, [node, str(COMMANDS / "qflow-chaos.cjs"), *sys.argv[1:]])
-    print(f"qflow-chaos needs Node.js 20.19, 22 or newer, and {defect}. {ADVICE}", file=sys.stderr)
+    print(f"qflow-chaos needs Node.js 26 or newer, and {defect}. {ADVICE}", file=sys.stderr)
     sys.exit(MISUSE)
 
 

@@ -21,8 +21,8 @@ test.each([
     'Dockerfile',
     `FROM localhost/bed/sidecar:1\nRUN printf '#!/bin/sh\\nexit ${exitCode}' >/bin/apk && chmod +x /bin/apk`,
   );
-  docker('build', '--tag=node:22-alpine', '.');
-  onTestFinished(() => void docker('rmi', 'node:22-alpine'));
+  docker('build', '--tag=node:26-alpine', '.');
+  onTestFinished(() => void docker('rmi', 'node:26-alpine'));
 
   expect(await tool('doctor', '--env', 'docker')).toEqual(allFound);
 });

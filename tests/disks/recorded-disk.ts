@@ -91,7 +91,7 @@ export class RecordedDisk extends Disk {
 
 /** The kernel then caches single pages, as old kernels always do, and new ones when memory is short. */
 function writeByPage(descriptor: number, offset: number, bytes: Buffer): void {
-  for (let done = 0; done < bytes.length; ) {
+  for (let done = 0; done < bytes.length;) {
     const length = Math.min(bytes.length - done, PAGE - ((offset + done) % PAGE));
     done += fs.writeSync(descriptor, bytes, done, length, offset + done);
   }

@@ -15,7 +15,7 @@ const loops = {
   // As on a busy machine, real time passes and the thread does not run.
   5: () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, Number(process.env.BLOCKED_MS ?? 0)),
   6: function allocatingLoop() {
-    for (const held = []; ; ) held.push(new Array(100).fill(0));
+    for (const held = []; ;) held.push(new Array(100).fill(0));
   },
 };
 

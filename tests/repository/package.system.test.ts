@@ -59,7 +59,7 @@ const settings = {
     noUncheckedIndexedAccess: true,
     skipLibCheck: false,
     module: 'nodenext',
-    target: 'es2023',
+    target: 'es2025',
     types: ['node'],
     rewriteRelativeImportExtensions: true,
   },
@@ -142,16 +142,16 @@ test.for(commands)('%s tells an older Node.js in one line which version it needs
   expect({ status, stdout, stderr }).toEqual({
     status: 2,
     stdout: '',
-    stderr: `${command} needs Node.js 20.19, 22 or newer; this is 18.20.8.\n`,
+    stderr: `${command} needs Node.js 26 or newer; this is 18.20.8.\n`,
   });
 });
 
-test('what a command takes for too old is what the package says', () => {
+test('the package asks for Node.js 26, and a command also starts on that of the wheel', () => {
   const { engines } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 
-  expect(engines.node).toBe('^20.19 || >=22');
-  expect(['18.20.8', '20.18.3', '21.7.3'].filter(isSupported)).toEqual([]);
-  expect(['20.19.0', '20.20.2', '22.0.0', '24.1.0'].filter((version) => !isSupported(version))).toEqual([]);
+  expect(engines.node).toBe('>=26');
+  expect(['18.20.8', '20.20.2', '22.20.0', '24.14.1'].filter(isSupported)).toEqual([]);
+  expect(['24.19.0', '26.0.0', '100.0.0'].filter((version) => !isSupported(version))).toEqual([]);
 });
 
 test('a strict TypeScript program compiles against it, and runs an experiment of its own', () => {

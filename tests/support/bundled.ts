@@ -16,7 +16,7 @@ export async function bundled(source: string, folder: string): Promise<string> {
     bundle: true,
     platform: 'node',
     format: 'esm',
-    target: 'node20',
+    target: 'node24',
     conditions: ['source'],
     logLevel: 'error',
   });

@@ -61,7 +61,7 @@ const withVitest: Partial<Setup> = {
   files: { 'vitest.config.js': "export default { test: { globals: true, include: ['suite.js'] } };" },
 };
 
-describe.each(['node20', 'node22', 'node24'] as const)('on %s', (version) => {
+describe.each(['node20', 'node22', 'node24', 'node26'] as const)('on %s', (version) => {
   const node =
     (words: string, more: Partial<Setup> = {}, set: PackageSet = 'compilers') =>
     async (): Promise<Setup> => {

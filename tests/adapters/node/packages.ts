@@ -33,6 +33,7 @@ const SETS = {
   node20: 'node@20.19.5',
   node22: 'node@22.20.0',
   node24: 'node@24.10.0',
+  node26: 'node@26.15.1',
 };
 
 export type PackageSet = keyof typeof SETS;

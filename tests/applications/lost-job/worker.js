@@ -10,7 +10,7 @@ async function nextJob() {
   return (await queue.lindex('working', -1)) ?? queue.brpoplpush('jobs', 'working', 1);
 }
 
-for (let id; ; ) {
+for (let id; ;) {
   try {
     id ??= await nextJob();
     if (!id) continue;

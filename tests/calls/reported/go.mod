@@ -1,6 +1,6 @@
 module reported
 
-go 1.22
+go 1.27
 
 require (
 	github.com/go-sql-driver/mysql v1.7.1

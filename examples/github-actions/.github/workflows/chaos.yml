@@ -19,7 +19,7 @@ jobs:
           fetch-depth: 0 # --since needs the merge base.
       - uses: actions/setup-node@v4
         with:
-          node-version: 22
+          node-version: 26
       - run: sudo apt-get update && sudo apt-get install -y postgresql
       # Ubuntu 24.04 forbids the user namespaces that the sandbox of a worker needs.
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0

@@ -74,8 +74,7 @@ export type PassFile = 'all' | readonly string[];
  * `isNative`: the address passes now, and native code keeps the connection, so the adapter cannot refuse its later calls.
  */
 export type EgressLine =
-  | { readonly pid: number }
-  | { readonly host: string; readonly port?: number; readonly isNative?: true };
+  { readonly pid: number } | { readonly host: string; readonly port?: number; readonly isNative?: true };
 
 /** There the processes of one command share their ports. The tool removes it afterwards. */
 export const claimsFolderOf = ({ stacksFile, egress }: Settings): string => `${egress?.logFile ?? stacksFile}.claims`;

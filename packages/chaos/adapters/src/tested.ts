@@ -7,7 +7,7 @@
 type Row = readonly [name: string, versions: string, hooked?: string];
 
 const NODE: readonly Row[] = [
-  ['node', '20.19 24.10', 'Node.js node:test'],
+  ['node', '20.19 24.10 26.15', 'Node.js node:test'],
   [
     'jest',
     '26.6 29.7 30.2 30.5',

@@ -1,5 +1,5 @@
 import type { CallRule } from '@qflow/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { decode } from './decode.ts';
 import { CallLog } from './wire/call-log.ts';
@@ -129,7 +129,7 @@ describe.each([1, 7, 1_000])('in pieces of %i bytes', (size) => {
   });
 });
 
-test('without a rule all bytes pass unchanged, whatever follows the start of a protocol', () => {
+test('without a rule all bytes pass unchanged, whatever follows the start of a protocol', async () => {
   const known = fc.constantFrom(
     get,
     ok,
@@ -141,7 +141,7 @@ test('without a rule all bytes pass unchanged, whatever follows the start of a p
     'content-length: -1\r\n',
   );
   const turns = fc.array(fc.tuple(fc.boolean(), fc.oneof(known, fc.string())), { maxLength: 30 });
-  fc.assert(
+  await fc.assert(
     fc.property(known, turns, fc.integer({ min: 1, max: 50 }), (first, rest, size) => {
       const { seen, send, respond } = connection(size);
       send(first);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Recent } from './recent.ts';
 
@@ -10,9 +10,9 @@ test('what was worked out of an array is found by that array alone', () => {
   expect(recent.get(Uint8Array.of(1, 2, 3))).toBeUndefined();
 });
 
-test('an array is never told what another came to, however few places there are', () => {
+test('an array is never told what another came to, however few places there are', async () => {
   const arrays = fc.array(fc.uint8Array({ maxLength: 20 }), { minLength: 1, maxLength: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(arrays, fc.constantFrom(1, 2, 8), (all, places) => {
       const recent = new Recent<Uint8Array>(places);
       for (const array of all) {

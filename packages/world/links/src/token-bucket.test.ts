@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { TokenBucket } from './token-bucket.ts';
 
@@ -11,11 +11,11 @@ test('lets its burst through at once, and the rest at its rate', () => {
   expect(bucket.tokens(10_000)).toBe(100);
 });
 
-test('never lets more through than its burst and its rate allow', () => {
+test('never lets more through than its burst and its rate allow', async () => {
   const takes = fc.array(fc.record({ bytes: fc.integer({ min: 1, max: 500 }), laterMs: fc.nat(200) }), {
     minLength: 1,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(takes, (all) => {
       const bucket = new TokenBucket({ bytesPerSecond: 1_000, burstBytes: 300 });
       let [atMs, sum, throughMs] = [0, 0, 0];

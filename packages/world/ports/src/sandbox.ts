@@ -17,8 +17,7 @@ export interface StepLimits {
 
 /** `javascript`: the body of a strict function of `input`. `wasm`: a module with the exports `memory`, `alloc` and `run`. */
 export type StepCode =
-  | { readonly kind: 'javascript'; readonly source: string }
-  | { readonly kind: 'wasm'; readonly module: Uint8Array };
+  { readonly kind: 'javascript'; readonly source: string } | { readonly kind: 'wasm'; readonly module: Uint8Array };
 
 /** One step to run. Its outcome is a function of this value alone: every executor computes the same. */
 export interface StepRun {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { LinkRule } from './link-rule.ts';
 import { bytesOf, connectedWorld, say } from './testing/ears.ts';
@@ -220,7 +220,7 @@ describe('a rule on one direction of a link', () => {
     expect(world.network.rules(0, 1)).toEqual([]);
   });
 
-  test('never loses a message, however rules that only hold and delay come and go', () => {
+  test('never loses a message, however rules that only hold and delay come and go', async () => {
     const rule = fc.constantFrom<LinkRule>(
       { kind: 'cut' },
       { kind: 'stall' },
@@ -231,7 +231,7 @@ describe('a rule on one direction of a link', () => {
       { kind: 'slow-close', delayMs: 10 },
     );
     const action = fc.record({ rule, lasts: fc.integer({ min: 0, max: 60 }), waitMs: fc.integer({ min: 0, max: 20 }) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer(), fc.array(action, { maxLength: 15 }), (seed, actions) => {
         const { world, heard } = connectedWorld({ seed, transport: { silenceDetectedMs: 1e9 } });
         const sent: string[] = [];

@@ -1,12 +1,12 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EventQueue, type ScheduledEvent } from './event-queue.ts';
 
 const event = fc.record({ atMs: fc.nat(5), tie: fc.nat(2) });
 const step = fc.oneof({ weight: 2, arbitrary: event }, { weight: 1, arbitrary: fc.constant('pop' as const) });
 
-test('a queue gives events by time, then tie-break, then sequence, whatever comes in between', () => {
-  fc.assert(
+test('a queue gives events by time, then tie-break, then sequence, whatever comes in between', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 200 }), (steps) => {
       const queue = new EventQueue();
       const model: ScheduledEvent[] = [];

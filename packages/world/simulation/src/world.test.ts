@@ -1,5 +1,5 @@
 import type { Log } from '@qflow/ports';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { bytesOf, connectedWorld, ear, say, textOf } from './testing/ears.ts';
 import { createWorld, type World } from './world.ts';
@@ -127,7 +127,7 @@ describe('links', () => {
     expect(heard[1]?.toSorted()).toEqual(['+0', '+2', '-0', '-2']);
   });
 
-  test('are whole again after any cuts, crashes, pauses and resets, once all is healed', () => {
+  test('are whole again after any cuts, crashes, pauses and resets, once all is healed', async () => {
     const node = fc.nat(2);
     const action = fc.record({
       kind: fc.constantFrom('cut', 'heal', 'crash', 'restart', 'pause', 'resume', 'reset'),
@@ -135,7 +135,7 @@ describe('links', () => {
       other: node,
       waitMs: fc.constantFrom(0, 3, 30, 400, 1_500),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer(), fc.array(action, { maxLength: 30 }), (seed, actions) => {
         const { world } = connectedWorld({ seed });
         for (const { kind, node: one, other, waitMs } of actions) {
@@ -366,8 +366,8 @@ describe('a seed', () => {
     return { fingerprint: world.fingerprint(), heard };
   };
 
-  test('decides everything', () => {
-    fc.assert(
+  test('decides everything', async () => {
+    await fc.assert(
       fc.property(fc.integer(), (seed) => {
         expect(story(seed)).toEqual(story(seed));
       }),

@@ -7,7 +7,7 @@ const routes = {
   '/kinds': () => Promise.all([waiting(), short(), generator().next(), new Card().method()]),
   '/later': () => setTimeout(later, 5),
   '/hot': () => {
-    for (let count = 0; count < 300_000; ) count = hot(count);
+    for (let count = 0; count < 300_000;) count = hot(count);
   },
 };
 

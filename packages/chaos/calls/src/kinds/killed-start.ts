@@ -120,7 +120,7 @@ async function runAgain(context: Starting, starts: Starts, place: number, isLast
   const { recorder, requester, waits } = context;
   const withinMs =
     requester.withinMs + requester.timeoutMs + 3 * Math.max(...samples.map(({ ends }) => ends[place]!.tookMs));
-  for (const endMs = recorder.nowMs + requester.withinMs; ; ) {
+  for (const endMs = recorder.nowMs + requester.withinMs; ;) {
     const end = await runStage(context, stages[place]!, { withinMs });
     if (end.error === undefined || isLastTry) return end;
     starts.hasWaitedInVain ||= recorder.nowMs > endMs;

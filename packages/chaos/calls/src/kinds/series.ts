@@ -67,7 +67,7 @@ async function faultSeries(context: Context, scenario: Scenario, point: Call, fa
   let steps: Attempt['steps'] = [];
   let count = 0;
   const exits = run.exits().length;
-  for (let isFresh = true; execution !== undefined && count < SERIES && run.exits().length === exits; ) {
+  for (let isFresh = true; execution !== undefined && count < SERIES && run.exits().length === exits;) {
     const reply = await inject(context, point, fault, execution.send);
     if (reply !== null && ++count === 1) steps = stepsOfRequest(context, reply, execution.words, mark);
     // An empty pool and an open circuit breaker both end the series.

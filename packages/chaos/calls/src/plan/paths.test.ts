@@ -1,5 +1,5 @@
 import { KnownTraffic } from '@qflow/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { identitiesOf } from '../cases/case-id.ts';
 import { samplesOfTraffic } from '../sources/traffic/samples.ts';
@@ -72,7 +72,7 @@ test.each(['classes', 'class_sessions', 'activities', 'trail_stats', 'audit_log'
   },
 );
 
-test('no order of the requests changes the paths, or their order', () => {
+test('no order of the requests changes the paths, or their order', async () => {
   const lines = [
     'POST /b 200 +a:1',
     'POST /b 200 +a:2 +b:1',
@@ -83,7 +83,7 @@ test('no order of the requests changes the paths, or their order', () => {
   ];
   const orders = fc.shuffledSubarray(lines, { minLength: lines.length });
 
-  fc.assert(
+  await fc.assert(
     fc.property(orders, (order) => void expect(effectsOf(order)).toEqual(effectsOf(lines))),
     { seed: 1 },
   );

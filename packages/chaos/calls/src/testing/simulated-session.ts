@@ -239,7 +239,7 @@ export class Session {
 
   async #acquire(lock: string): Promise<void> {
     const { locks, waiting } = this.#data;
-    for (waiting.add(this); (locks.get(lock) ?? this) !== this; ) await this.#time.sleep(10);
+    for (waiting.add(this); (locks.get(lock) ?? this) !== this;) await this.#time.sleep(10);
     waiting.delete(this);
     if (!this.#isDead) locks.set(lock, this);
   }

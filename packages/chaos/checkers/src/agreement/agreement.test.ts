@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { historyOf } from '../testing/shorthand.ts';
 import { agreement } from './agreement.ts';
@@ -51,15 +51,15 @@ test('is inconclusive about a silent cluster, and about reports that say nothing
   expect(agreement().check(historyOf('n1 finalized {"height":1}'))).toMatchObject({ verdict: 'inconclusive' });
 });
 
-test('passes for every interleaving of agreeing nodes, and for none with one that strays', () => {
+test('passes for every interleaving of agreeing nodes, and for none with one that strays', async () => {
   const agreeing = ['n1', 'n2', 'n3'].flatMap((node) =>
     [1, 2, 3].map((height) => finalized(node, height, `b${height}`)),
   );
   const anyOrder = fc.shuffledSubarray(agreeing, { minLength: 1 });
-  fc.assert(fc.property(anyOrder, (lines) => agreement().check(historyOf(...lines)).verdict === 'pass'));
+  await fc.assert(fc.property(anyOrder, (lines) => agreement().check(historyOf(...lines)).verdict === 'pass'));
 
   const place = fc.nat(agreeing.length);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.shuffledSubarray(agreeing, { minLength: agreeing.length }), place, (lines, at) => {
       const strayed = lines.toSpliced(at, 0, finalized('n4', 2, 'other'));
       return agreement().check(historyOf(...strayed)).verdict === 'fail';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { historyOf } from '../testing/shorthand.ts';
 import { consistentCertificates } from './consistent-certificates.ts';
@@ -60,7 +60,7 @@ test('is inconclusive about silence and about votes that name nothing', () => {
   expect(consistentVotes().check(historyOf('n1 vote {"kind":"notarize","view":1}')).verdict).toBe('inconclusive');
 });
 
-test('passes for every order of the votes of honest nodes', () => {
+test('passes for every order of the votes of honest nodes', async () => {
   const lines = ['n1', 'n2', 'n3'].flatMap((node) => [
     vote(node, 'notarize', 1, 'a'),
     vote(node, 'finalize', 1, 'a'),
@@ -68,5 +68,5 @@ test('passes for every order of the votes of honest nodes', () => {
     vote(node, 'nullify', 2),
   ]);
   const anyOrder = fc.shuffledSubarray(lines, { minLength: 1 });
-  fc.assert(fc.property(anyOrder, (order) => consistentVotes().check(historyOf(...order)).verdict === 'pass'));
+  await fc.assert(fc.property(anyOrder, (order) => consistentVotes().check(historyOf(...order)).verdict === 'pass'));
 });

@@ -27,7 +27,7 @@ const outcomeOf = (read: () => History): History | string => {
 
 function inPieces(bytes: Uint8Array, size: () => number): History {
   const reader = historyBytes(textOf);
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const to = at + size();
     reader.take(bytes.slice(at, to));
     at = to;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ednHistory } from './edn.ts';
 import { jsonOf } from './json.ts';
@@ -21,19 +21,19 @@ test.each([
   expect(numberOf(written)).toBe(meant);
 });
 
-test('two numbers become one only where they are the same, and what JavaScript wrote it reads back', () => {
+test('two numbers become one only where they are the same, and what JavaScript wrote it reads back', async () => {
   const digits = fc.bigInt({ min: -(2n ** 70n), max: 2n ** 70n }).map(String);
-  fc.assert(fc.property(digits, digits, (one, other) => (numberOf(one) === numberOf(other)) === (one === other)));
-  fc.assert(
+  await fc.assert(fc.property(digits, digits, (one, other) => (numberOf(one) === numberOf(other)) === (one === other)));
+  await fc.assert(
     fc.property(fc.double({ noNaN: true, noDefaultInfinity: true }), (number) => {
       expect(numberOf(JSON.stringify(number))).toBe(number === 0 ? 0 : number);
     }),
   );
 });
 
-test('amounts are added and compared exactly', () => {
+test('amounts are added and compared exactly', async () => {
   const whole = fc.bigInt({ min: -(2n ** 70n), max: 2n ** 70n });
-  fc.assert(
+  await fc.assert(
     fc.property(whole, whole, (one, other) => {
       const [a, b] = [numberOf(String(one)), numberOf(String(other))];
       expect(sumOf(amountOf(a)!, amountOf(b)!)).toBe(amountOf(numberOf(String(one + other))));

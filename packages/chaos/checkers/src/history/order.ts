@@ -70,7 +70,7 @@ function sorted({ events, lines }: Lines): Lines {
     from.push(lines[place]!);
   };
   const again = renewals(events);
-  for (let at = 0; at < places.length; ) {
+  for (let at = 0; at < places.length;) {
     const { time } = events[places[at]!]!;
     let behind = at + 1;
     while (behind < places.length && events[places[behind]!]!.time === time) behind += 1;

@@ -16,7 +16,7 @@ function drained(history: History, script: Script<Json>): History {
   const events = [...history.events] as OperationEvent[];
   const add = (type: OperationEvent['type'], value: Json) =>
     events.push({ index: events.length, process: 1_000_000, type, f: 'dequeue', value, time: events.length });
-  for (let answer: Json | undefined = 0; answer !== null; ) {
+  for (let answer: Json | undefined = 0; answer !== null;) {
     answer = script.act(null, 'dequeue', null).answer ?? null;
     add('invoke', null);
     add('ok', answer);

@@ -157,7 +157,7 @@ function withoutChunks(
   let kept = operations;
   const left = [...groups];
   for (let size = Math.ceil(left.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-    for (let at = 0; at < left.length; ) {
+    for (let at = 0; at < left.length;) {
       const chunk = new Set(left.slice(at, at + size).flat());
       const without = kept.filter((operation) => !chunk.has(operation));
       if (without.length < kept.length && isBad(without)) {

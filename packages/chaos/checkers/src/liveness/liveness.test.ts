@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { historyOf } from '../testing/shorthand.ts';
 import { completedOperations } from './completed-operations.ts';
@@ -112,8 +112,8 @@ test('a harm that is not known to have lasted excuses no later recovery', () => 
   expect(recovered({ withinMs: 300, after: ['healed'], tolerance: 1 }).check(history).verdict).toBe('fail');
 });
 
-test('passes exactly when the first answer comes within the bound', () => {
-  fc.assert(
+test('passes exactly when the first answer comes within the bound', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 1000 }), fc.integer({ min: 1, max: 1000 }), (tookMs, withinMs) => {
       const history = historyOf('@0 nemesis kill proved', '@0 1 invoke read', `@${tookMs} 1 ok read 1`);
       return recovered({ withinMs }).check(history).verdict === (tookMs <= withinMs ? 'pass' : 'fail');

@@ -41,7 +41,7 @@ export function orderUnseen(
   const operationsOf = ([one, other]: Pair) => [kept[one.node]!.operation, kept[other.node]!.operation];
 
   let open = [...keys.values()].flatMap(({ unseen }) => pairsOf(unseen));
-  for (let before = -1; before !== open.length; ) {
+  for (let before = -1; before !== open.length;) {
     before = open.length;
     const left: Pair[] = [];
     for (const pair of open) {

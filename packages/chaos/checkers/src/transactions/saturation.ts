@@ -72,10 +72,7 @@ export function saturate(
 
   const mayVisit = isDemanded ? VISITS : NAMING_VISITS;
   let isAcyclic = !known.hasCycle();
-  for (
-    let changed = true;
-    changed && isAcyclic && open.length > 0 && known.visits < mayVisit && !timeLimit.isOver();
-  ) {
+  for (let changed = true; changed && isAcyclic && open.length > 0 && known.visits < mayVisit && !timeLimit.isOver();) {
     const before = open.length;
     open = open.filter((pair) => known.visits >= mayVisit || timeLimit.isOver() || known.force(pair) === 'open');
     changed = open.length < before;

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { initialized } from '../testing/initialized.ts';
 
@@ -77,7 +77,7 @@ test('text of the document stays text', async () => {
     '\u2028',
     '\ud800',
   );
-  const staysText = fc.asyncProperty(fc.string({ unit, minLength: 1 }), async (said) => {
+  const staysText = fc.property(fc.string({ unit, minLength: 1 }), async (said) => {
     const { target } = await from({ ...notesWith({ [said]: { enum: [said] } }), basePath: `/${said}` });
 
     expect(Object.keys(target)).toEqual(['start', 'reuse', 'outside', 'operations']);
@@ -140,7 +140,6 @@ test('a URL leads to no other host, and to no file', async () => {
   const { project } = await initialized({ far });
   const api = notesWith({
     a: { $ref: 'near' },
-    b: { $ref: `file://${project}/far` },
     c: { $ref: other.url },
     d: { $ref: '/away' },
   });
@@ -150,10 +149,12 @@ test('a URL leads to no other host, and to no file', async () => {
     '/v1/near': near,
     '/away': other.url,
     '/loop': '/loop',
+    '/local': notesWith({ b: { $ref: `file://${project}/far` } }),
   });
   const { target } = await initialized({}, { openapi: url });
 
-  expect(bodyOf(target.operations.note.write)).toMatchObject({ a: 'near', b: 'test', c: 'test', d: 'test' });
+  expect(bodyOf(target.operations.note.write)).toMatchObject({ a: 'near', c: 'test', d: 'test' });
+  await expect(initialized({}, { openapi: `${url}/local` })).rejects.toThrow('refers to a local file');
   await expect(initialized({}, { openapi: `${url}/away` })).rejects.toThrow('no other host is followed');
   await expect(initialized({}, { openapi: `${url}/loop` })).rejects.toThrow('responds with 302');
   expect(other.requests).toEqual([]);

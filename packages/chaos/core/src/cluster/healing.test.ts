@@ -1,5 +1,5 @@
 import { virtualClock } from '@qflow/testkit';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { HealingClosed, RunHealing } from './healing.ts';
 import type { JournalEntry } from './journal.ts';
@@ -73,7 +73,7 @@ test('what went with a killed process was gone before its node was started again
 test('undoes everything once, and in reverse what belongs to one scope or one node, however often it is asked', async () => {
   const name = fc.constantFrom('a', 'b', 'c', 'd', 'e');
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.record({ name, scope: fc.nat(2) })),
       fc.integer({ min: 1, max: 3 }),
       async (steps, times) => {
@@ -156,7 +156,7 @@ test('heals one scope alone, and the rest with the whole', async () => {
 
 test('goes on past what cannot be undone, reports it, and tries it again when asked again', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.uniqueArray(fc.string({ minLength: 1 }), { minLength: 1 }), fc.nat(), async (names, pick) => {
+    fc.property(fc.uniqueArray(fc.string({ minLength: 1 }), { minLength: 1 }), fc.nat(), async (names, pick) => {
       const broken = names[pick % names.length]!;
       let isBroken = true;
       const { healing, undone } = world(async (undo) => {

@@ -1,6 +1,6 @@
 import { pass } from '@qflow/checkers';
 import { createRandom } from '@qflow/simulation';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { crash } from '../faults/crash.ts';
 import { damageLog } from '../faults/damage-log.ts';
@@ -98,9 +98,9 @@ test('says what is missing where, and where it would run', () => {
   expect(misfit(defined(), there[0], { name: 'redis', workloads: ['list'] })).toContain('"redis"');
 });
 
-test('the same seed and settings give the same schedule', () => {
+test('the same seed and settings give the same schedule', async () => {
   const timeline = [at(0, pause({ nodes: any(1) }), { lastsMs: 50, repeats: every(100, 20) })];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer(), fc.double({ min: 0, max: 1, noNaN: true }), (seed, failureRate) => {
       const settings = settingsSchema.parse({ failureRate });
       const once = scheduleOf(defined({ timeline }), settings, createRandom(seed));

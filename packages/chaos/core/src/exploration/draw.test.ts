@@ -1,6 +1,6 @@
 import { lie, qflowRegistry as registry } from '@qflow/plugin';
 import { createRandom } from '@qflow/simulation';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { experiment } from '../experiment/define.ts';
 import { at, seconds, when } from '../experiment/timeline.ts';
@@ -47,8 +47,8 @@ test('an experiment as data is the same experiment', () => {
   expect(again.checks).toEqual(one.checks);
 });
 
-test('the same seed draws the same configuration, and it survives being written down', () => {
-  fc.assert(
+test('the same seed draws the same configuration, and it survives being written down', async () => {
+  await fc.assert(
     fc.property(seeds, (seed) => {
       expect(JSON.parse(JSON.stringify(drawn(seed)))).toEqual(drawn(seed));
       expect(plainConfiguration(configured(one, drawn(seed)))).toEqual(drawn(seed));
@@ -56,8 +56,8 @@ test('the same seed draws the same configuration, and it survives being written 
   );
 });
 
-test('no more nodes are harmed at once, and no more disks lost in all, than the system tolerates', () => {
-  fc.assert(
+test('no more nodes are harmed at once, and no more disks lost in all, than the system tolerates', async () => {
+  await fc.assert(
     fc.property(seeds, (seed) => {
       const { nodes, harmMs, timeline } = drawn(seed);
       const tolerance = target.tolerance(nodes);
@@ -69,7 +69,7 @@ test('no more nodes are harmed at once, and no more disks lost in all, than the 
   );
 });
 
-test('a swarm run stays within the tolerance, unless all nodes die at once while nothing else is harmed', () => {
+test('a swarm run stays within the tolerance, unless all nodes die at once while nothing else is harmed', async () => {
   const swarm = experiment({
     ...one,
     isSwarm: true,
@@ -78,7 +78,7 @@ test('a swarm run stays within the tolerance, unless all nodes die at once while
   const reports = ['vote', 'chunk'];
   const kinds = new Set<string>();
   let atOneNode = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(seeds, (seed) => {
       const request = { experiment: swarm, target: { ...target, reports }, settings: settingsSchema.parse({}) };
       const configuration = draw({ registry, ...request, random: createRandom(seed) });
@@ -136,9 +136,9 @@ test('an experiment that is meant for its size keeps it', () => {
   expect(new Set(Array.from({ length: 50 }, (_, seed) => drawn(seed, fixed).nodes))).toEqual(new Set([4]));
 });
 
-test('an experiment that goes beyond the tolerance keeps its size and gets no further harm', () => {
+test('an experiment that goes beyond the tolerance keeps its size and gets no further harm', async () => {
   const beyond = experiment({ ...one, beyondTolerance: { nodes: 3, why: 'on purpose' } });
-  fc.assert(
+  await fc.assert(
     fc.property(seeds, (seed) => {
       expect(drawn(seed, beyond)).toMatchObject({ nodes: 4, timeline: { length: 2 } });
     }),
@@ -168,8 +168,8 @@ test('seeds differ in kind: in size, links, load and harm', () => {
   }
 });
 
-test('no limit keeps a node from its peers, its logs or the steps of its flows', () => {
-  fc.assert(
+test('no limit keeps a node from its peers, its logs or the steps of its flows', async () => {
+  await fc.assert(
     fc.property(seeds, (seed) => {
       const { nodes, conditions, harmMs } = drawn(seed);
       const { machines, disks, clocks } = conditions ?? { machines: [], disks: [], clocks: [] };

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { defaultSafetyRules } from '../safety/rules.ts';
 import { settingsSchema } from '../settings/settings.ts';
@@ -40,9 +40,9 @@ test.each([
   expect(() => parseRunFile(text, 'run.json')).not.toThrow('\n');
 });
 
-test('wherever a file is cut off, it is refused as such', () => {
+test('wherever a file is cut off, it is refused as such', async () => {
   const whole = printRunFile(file).trimEnd();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: whole.length - 1 }), (length) => {
       expect(() => parseRunFile(whole.slice(0, length), 'run.json')).toThrow('run.json: it is cut off');
     }),

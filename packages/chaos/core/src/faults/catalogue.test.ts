@@ -1,5 +1,5 @@
 import { faultCatalogue, faultFrom } from '@qflow/plugin';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { FaultData } from './fault.ts';
 
@@ -12,8 +12,8 @@ const nodes = fc.oneof(
 );
 const kinds = Object.keys(faultCatalogue) as (keyof typeof faultCatalogue)[];
 
-test('every fault comes back from its data, through JSON too', () => {
-  fc.assert(
+test('every fault comes back from its data, through JSON too', async () => {
+  await fc.assert(
     fc.property(fc.constantFrom(...kinds), nodes, (kind, selection) => {
       const { examples = [{}] } = faultCatalogue[kind] as { readonly examples?: readonly object[] };
       for (const options of examples) {

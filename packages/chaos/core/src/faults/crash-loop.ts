@@ -56,7 +56,7 @@ async function loop(
 ): Promise<number> {
   const processes = control(cluster, 'processes');
   const isOver = (): boolean => cluster.clock.nowNs() >= endNs;
-  for (let deaths = 0; ; ) {
+  for (let deaths = 0; ;) {
     await harmEach(cluster, [node], healing, stopArmed, () => stop);
     do await cluster.clock.sleep(POLL_MS);
     while (!isOver() && (await processes.state(node)) === 'running');

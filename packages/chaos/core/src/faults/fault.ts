@@ -68,5 +68,4 @@ export interface Fault {
 }
 
 export type Proof =
-  | { readonly proved: true; readonly evidence: Json }
-  | { readonly proved: false; readonly reason: string };
+  { readonly proved: true; readonly evidence: Json } | { readonly proved: false; readonly reason: string };

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { ClusterNode } from '../cluster/cluster.ts';
 import type { DirectedLink } from '../cluster/controls.ts';
@@ -63,8 +63,8 @@ describe('which links are taken', () => {
     expect(links).toHaveLength(2 * 3 * 3);
   });
 
-  test('in a ring of any size each node reaches a quorum with itself, and not everybody where that is more', () => {
-    fc.assert(
+  test('in a ring of any size each node reaches a quorum with itself, and not everybody where that is more', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 4, max: 16 }), (size) => {
         const cluster = clusterOf(size);
         const links = linksOf(cluster, cluster.nodes, 'ring', 'both');

@@ -2,10 +2,7 @@ import type { FaultEvent, History, HistoryEvent, NodeEvent, OperationEvent, Phas
 import type { HistoryRecorder } from '../cluster/recorder.ts';
 
 type Timed =
-  | Omit<OperationEvent, 'index'>
-  | Omit<FaultEvent, 'index'>
-  | Omit<NodeEvent, 'index'>
-  | Omit<PhaseEvent, 'index'>;
+  Omit<OperationEvent, 'index'> | Omit<FaultEvent, 'index'> | Omit<NodeEvent, 'index'> | Omit<PhaseEvent, 'index'>;
 
 export interface RecordedHistory extends HistoryRecorder {
   /** What has happened by now: to be looked at in this turn, since it grows. */

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type FaultRecord, metricSchema } from '../result/result.ts';
 import { measureAll, metricCatalogue } from './catalogue.ts';
@@ -148,7 +148,7 @@ test('latency counts from the intended start, and is apart by phase', () => {
   expect(measure('throughputHarm', slower)).toMatchObject({ value: 50 });
 });
 
-test('whatever the history, every metric fits the result: a finite number, or null with the reason', () => {
+test('whatever the history, every metric fits the result: a finite number, or null with the reason', async () => {
   const time = fc.double({ min: 0, max: 6_000, noNaN: true });
   const operation = fc
     .record({
@@ -158,7 +158,7 @@ test('whatever the history, every metric fits the result: a finite number, or nu
       isServed: fc.boolean(),
     })
     .map(({ tookMs, ...rest }) => ({ ...rest, endedMs: tookMs === null ? null : rest.dueMs + tookMs }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(operation), fc.array(time), fc.boolean(), (operations, times, hasPhases) => {
       const measured = run(() => 5, {
         operations: [...operations].sort((a, b) => a.dueMs - b.dueMs),

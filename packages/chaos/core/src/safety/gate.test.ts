@@ -1,13 +1,13 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { allowedNodes } from '../experiment/radius.ts';
 import { admit, BlastRadiusExceeded, besideOthers, limitOf, shareFor } from './gate.ts';
 
 const experiment = { name: 'nodes/x' };
 
-test('never lets more nodes be harmed than the tolerance, the own share and the ceiling allow', () => {
+test('never lets more nodes be harmed than the tolerance, the own share and the ceiling allow', async () => {
   const share = fc.option(fc.double({ min: 0, max: 1, noNaN: true }), { nil: undefined });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 64 }), share, share, fc.nat(64), (nodes, blastRadius, ceiling, harmed) => {
       const tolerance = Math.floor((nodes - 1) / 3);
       const own = blastRadius === undefined ? experiment : { ...experiment, blastRadius };
@@ -52,8 +52,8 @@ test('names the value that a ceiling would need', () => {
   );
 });
 
-test('the value that it names is enough', () => {
-  fc.assert(
+test('the value that it names is enough', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 64 }), fc.nat(), (nodes, pick) => {
       const harmed = pick % (nodes + 1);
       expect(allowedNodes(shareFor(harmed, nodes), nodes)).toBeGreaterThanOrEqual(harmed);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { flagsOf } from './flags.ts';
 import { resolveSettings } from './resolve.ts';
@@ -21,7 +21,7 @@ function read(flags: readonly string[]): ChaosTestConfig {
   });
 }
 
-test('the flags of any settings give these settings again', () => {
+test('the flags of any settings give these settings again', async () => {
   const share = fc.integer({ min: 0, max: 1_000 }).map((thousandths) => thousandths / 1_000);
   const settings = fc.record(
     {
@@ -36,7 +36,7 @@ test('the flags of any settings give these settings again', () => {
     { requiredKeys: [] },
   );
 
-  fc.assert(
+  await fc.assert(
     fc.property(settings, (given) => {
       const complete = settingsSchema.parse(given);
       expect(read(flagsOf(complete))).toEqual(complete);

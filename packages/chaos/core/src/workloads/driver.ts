@@ -90,7 +90,7 @@ export function startLoad(
 
   const loop = async (): Promise<void> => {
     let heels: Heels | undefined;
-    for (let sequence = 0, turn = 0; !stopped.signal.aborted; ) {
+    for (let sequence = 0, turn = 0; !stopped.signal.aborted;) {
       const dueNs = Math.round(
         heels === undefined
           ? startNs + Math.floor(turn++ / burst) * burst * everyNs

@@ -1,5 +1,5 @@
 import { createRandom } from '@qflow/simulation';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { register } from './register.ts';
 
@@ -13,8 +13,8 @@ test('the same seed gives the same operations, another seed others', () => {
   expect(operationsOf(1, 100)).not.toEqual(operationsOf(2, 100));
 });
 
-test('no value is written twice, and every key is one of the few', () => {
-  fc.assert(
+test('no value is written twice, and every key is one of the few', async () => {
+  await fc.assert(
     fc.property(fc.integer(), fc.integer({ min: 1, max: 5 }), (seed, keys) => {
       const written = operationsOf(seed, 200, { keys }).flatMap(({ f, value }) =>
         f === 'write' ? [value] : f === 'cas' ? [(value as readonly unknown[])[1]] : [],

@@ -4,7 +4,7 @@ import { findProgram } from '@qflow/host';
 /** `node` and `nft` are required. The relay needs `ip`, `tc` and `ethtool`; `ss` resets idle connections. */
 export const sidecarPrograms = ['node', 'nft', 'ip', 'tc', 'ethtool', 'ss'] as const;
 
-export const sidecarDockerfile = 'FROM node:22-alpine\nRUN apk add --no-cache nftables iproute2 ethtool\n';
+export const sidecarDockerfile = 'FROM node:26-alpine\nRUN apk add --no-cache nftables iproute2 ethtool\n';
 
 /** A program of this Linux machine, followed by its libraries, for an image that lacks it. Empty where it is not installed. */
 export function hostFilesOf(name: string): readonly string[] {

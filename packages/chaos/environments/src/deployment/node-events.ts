@@ -48,7 +48,7 @@ export function followEvents(
   }
 
   function readOn(file: number): void {
-    for (let count = readSync(file, chunk, 0, chunk.length, offset); count > 0; ) {
+    for (let count = readSync(file, chunk, 0, chunk.length, offset); count > 0;) {
       offset += count;
       takeLines(Buffer.concat([rest, chunk.subarray(0, count)]));
       count = readSync(file, chunk, 0, chunk.length, offset);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { environmentCompliance } from '../compliance/environment-compliance.ts';
 import { fakeTarget } from '../compliance/fake-target.ts';
@@ -35,7 +35,7 @@ async function run(seed: number): Promise<{ fingerprint: string; history: readon
 
 test('the same seed gives the same run, another seed another', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.nat(), async (seed) => {
+    fc.property(fc.nat(), async (seed) => {
       const [first, again, other] = [await run(seed), await run(seed), await run(seed + 1)];
       expect(again).toEqual(first);
       expect(other.fingerprint).not.toBe(first.fingerprint);

@@ -3,11 +3,8 @@ import { setFlagsFromString } from 'node:v8';
 /**
  * What a function has to have done before V8 compiles it a second time: ten times V8's own. In a process that mostly waits for
  * nodes, compiling was a third of its processor time. What is busy is compiled all the same, a little later.
- * Node.js ends at once on an option that its V8 does not know, and only that of Node.js 20 knows the first one.
  */
-export const sparingOptions = process.versions.node.startsWith('20.')
-  ? ['--interrupt-budget=660000']
-  : ['--invocation-count-for-maglev=4000', '--invocation-count-for-turbofan=30000'];
+export const sparingOptions = ['--invocation-count-for-maglev=4000', '--invocation-count-for-turbofan=30000'];
 
 /** Leaves the cores to the nodes. It holds for the whole process, so it is for commands, and not for a library in a user's program. */
 export function compileSparingly(): void {

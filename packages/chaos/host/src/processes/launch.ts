@@ -87,7 +87,7 @@ export async function startService(recipe: Recipe, key: string): Promise<Spawned
 export async function settle(tree: ProcessIdentity, recipe: Recipe): Promise<ProcessIdentity | null> {
   const { port, pidFile, startsWithinMs = 0 } = recipe;
   const deadlineMs = performance.now() + startsWithinMs;
-  for (let before = mainOf(tree, recipe); ; ) {
+  for (let before = mainOf(tree, recipe); ;) {
     const listens = port === undefined || listenerAmong(tree, port) !== undefined;
     await sleep(settlesMs);
     const main = mainOf(tree, recipe);

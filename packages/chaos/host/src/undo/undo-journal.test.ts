@@ -2,7 +2,7 @@ import { appendFileSync, mkdtempSync, rmSync, statSync, truncateSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { JournalEntry } from '@qflow/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { openUndoJournal, readUndoJournal, unfinished } from './undo-journal.ts';
 
@@ -60,7 +60,7 @@ test('a journal that was cut anywhere gives every whole entry, and can be contin
   const line = statSync(path).size / 3;
 
   await fc.assert(
-    fc.asyncProperty(fc.integer({ min: 0, max: 3 * line }), async (length) => {
+    fc.property(fc.integer({ min: 0, max: 3 * line }), async (length) => {
       const copy = join(directory, `cut-${length}.jsonl`);
       appendFileSync(copy, [1, 2, 3].map((id) => `${JSON.stringify(registered(id))}\n`).join(''));
       truncateSync(copy, length);

@@ -49,7 +49,7 @@ export function haltIn(lease: Lease | null): Halt | null {
 /** Watches for a renewal, because the clocks of two machines cannot be compared. Takes the Lease's duration to say no. */
 export async function isRenewed(kubectl: Kubectl, { spec }: Lease, signal?: AbortSignal): Promise<boolean> {
   if (!spec.holderIdentity) return false;
-  for (const endMs = performance.now() + DURATION_MS; performance.now() < endMs; ) {
+  for (const endMs = performance.now() + DURATION_MS; performance.now() < endMs;) {
     await sleep(1_000, undefined, { signal });
     const now = (await readLease(kubectl))?.spec;
     if (!now?.holderIdentity) return false;

@@ -5,7 +5,7 @@ import type { Container, ContainerStatus, Pod, PodSpec } from './objects.ts';
 import { untilClear, type Watch } from './watch.ts';
 
 /** Serves the relay and signals. Network faults need an image with nft. */
-export const DEFAULT_IMAGE = 'node:22-alpine';
+export const DEFAULT_IMAGE = 'node:26-alpine';
 /** Includes the pull of the image. */
 export const SIDECAR_STARTS_WITHIN_MS = 120_000;
 /** A sidecar that has been idle for longer may be about to exit. */

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { Misses } from '../misses.ts';
 import type { Rule, Stub } from '../rules.ts';
@@ -118,9 +118,9 @@ describe('a replayed write', () => {
     expect(misses.since(0)).toMatchObject([{ cause: 'unanswered', call: 'POST /charges/{id}/refund' }]);
   });
 
-  test('never gets the id that was recorded', () => {
+  test('never gets the id that was recorded', async () => {
     const ids = fc.oneof(fc.uuid(), fc.nat().map(String), fc.stringMatching(/^([a-z]{2}_)?[A-Za-z\d]{1,30}$/));
-    fc.assert(fc.property(ids, (id) => idLike(id) !== id));
+    await fc.assert(fc.property(ids, (id) => idLike(id) !== id));
   });
 });
 

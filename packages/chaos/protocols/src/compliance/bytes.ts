@@ -1,6 +1,6 @@
 // The contract of a decoder, on the bytes of one conversation.
 import type { Trap } from '@qflow/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { seedCount } from '../../../../../tests/support/seeds.ts';
 import { decode } from '../decode.ts';
@@ -24,7 +24,7 @@ export function play(turns: readonly string[], sizes: readonly number[], trap?: 
   if (trap) tap.set({ from: ['a'], to: ['b'], occurrence: 1, skipsEmpty: false, ...trap });
   let pieces = 0;
   function feed(turn: string, index: number): void {
-    for (let rest = Buffer.from(turn, 'latin1'); rest.length > 0; ) {
+    for (let rest = Buffer.from(turn, 'latin1'); rest.length > 0;) {
       const size = log.totals.protocol === null ? rest.length : sizes[pieces++ % sizes.length]!;
       decoder[index % 2 ? 'fromDependency' : 'fromCaller'](rest.subarray(0, size));
       rest = rest.subarray(size);
@@ -108,7 +108,7 @@ export function bytesCompliance({ turns, shapes, failure, commit }: Conversation
     });
   }
 
-  test('passes unchanged where it is malformed', () => {
+  test('passes unchanged where it is malformed', async () => {
     const bytes = fc.uint8Array().map((array) => Buffer.from(array).toString('latin1'));
     const edits = fc.array(
       fc.tuple(
@@ -123,7 +123,7 @@ export function bytesCompliance({ turns, shapes, failure, commit }: Conversation
       { action: 'hold', shape } as const,
       { action: 'error', shape: 'none' } as const,
     );
-    fc.assert(
+    await fc.assert(
       fc.property(splits, edits, traps, (sizes, all, trap) => {
         const damaged = [...turns];
         for (const [turn, at, replaces, text] of all)

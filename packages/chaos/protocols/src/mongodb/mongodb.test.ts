@@ -1,5 +1,5 @@
 import { BSON } from 'bson';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { seedCount } from '../../../../../tests/support/seeds.ts';
 import { bytesCompliance, play, sides, zeros } from '../compliance/bytes.ts';
@@ -51,13 +51,13 @@ test.each<[Document, string, string]>([
   expect([shape, `${touches}>${writes}`]).toEqual(expected);
 });
 
-test('commands and replies pass unchanged with any value in any field', () => {
+test('commands and replies pass unchanged with any value in any field', async () => {
   const names =
     'find getMore aggregate update delete findAndModify bulkWrite createIndexes commitTransaction endSessions';
   const fields = `${names} filter pipeline updates ops nsInfo lsid id txnNumber autocommit ok n cursor $or $lookup $query toString`;
   const key = fc.constantFrom(...fields.split(' '));
   const documents = fc.object({ key, maxDepth: 3, values: [fc.boolean(), fc.nat(2), fc.string(), fc.constant(null)] });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(documents), (all) => {
       const turns = all.map((one) => text(one));
       expect(play(turns, [50]).seen).toEqual(sides(turns));

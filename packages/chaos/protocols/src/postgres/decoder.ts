@@ -50,7 +50,7 @@ export function decoder(session: Session): Decoder {
 
   function* query(first: Message): Grammar {
     let next = first;
-    for (lastType = ''; batches.request(next.type, next.body); ) next = yield* request();
+    for (lastType = ''; batches.request(next.type, next.body);) next = yield* request();
     lastType = next.type;
   }
 

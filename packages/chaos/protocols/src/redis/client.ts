@@ -41,7 +41,7 @@ export async function connectToRedis(host: string, port: number, timeoutMs?: num
   }
   const receive = framer(replies(), { maxText: Number.POSITIVE_INFINITY });
   socket
-    .on('data', (bytes) => {
+    .on('data', (bytes: Buffer) => {
       try {
         receive(bytes);
       } catch (thrown) {

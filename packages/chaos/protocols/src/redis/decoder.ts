@@ -24,7 +24,7 @@ export function decoder(session: Session): Decoder {
   const subscriptions = { plain: 0, sharded: 0 };
 
   function* commands(): Grammar {
-    for (let hasQueuedWrite = false; ; ) {
+    for (let hasQueuedWrite = false; ;) {
       const words: string[] = [];
       const { first, text } = yield* value(trace && words);
       // The server does not reply to an empty command.

@@ -13,7 +13,7 @@ export function verbOf(line: string): Verb {
 
 /** A hyphen behind the code announces a further line (RFC 5321, section 4.2.1). */
 export function* reply(): Grammar<{ readonly code: number; readonly texts: readonly string[] }> {
-  for (const texts: string[] = []; ; ) {
+  for (const texts: string[] = []; ;) {
     const line = yield 'line';
     if (texts.length < MAX_LINES) texts.push(line.slice(4));
     if (line[3] !== '-') return { code: Number(line.slice(0, 3)), texts };

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { loadModule, parseSync } from 'libpg-query';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { parseSql } from './statement.ts';
@@ -120,10 +120,10 @@ describe('in PostgreSQL, the tables are those that its parser finds', () => {
     }
   });
 
-  test('also where all names are keywords', () => {
+  test('also where all names are keywords', async () => {
     const names = fc.shuffledSubarray(keywords, { minLength: 3, maxLength: 3 });
 
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...statements), names, (statement, three) => {
         const sql = filled(statement, three);
         expect(classified(sql, 'postgres'), sql).toEqual(parsed(sql));

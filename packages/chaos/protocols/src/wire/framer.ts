@@ -34,7 +34,7 @@ export function framer(grammar: Grammar, options: Options): (bytes: Buffer) => B
   let text = '';
 
   return (bytes) => {
-    for (let start = 0; start < bytes.length; ) {
+    for (let start = 0; start < bytes.length;) {
       if (isPaused?.()) return bytes.subarray(start);
       const end = expected === 'line' ? bytes.indexOf(10, start) + 1 || Number.POSITIVE_INFINITY : start + expected;
       const piece = bytes.subarray(start, end);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { seedCount } from '../../../../../tests/support/seeds.ts';
 import { play, sides, tlsRecord, zeros } from '../compliance/bytes.ts';
@@ -47,10 +47,10 @@ describe.each([
     expect(seen).toEqual(sides(handshake));
   });
 
-  test('passes any bytes unchanged', () => {
+  test('passes any bytes unchanged', async () => {
     const bytes = fc.uint8Array().map((array) => Buffer.from(array).toString('latin1'));
     const actions = fc.constantFrom('hold', 'hold-request', 'error');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(bytes), fc.integer({ min: 1, max: 20 }), actions, (rest, size, action) => {
         const { tap, seen } = play([...handshake, ...rest], [size], { action, shape });
         tap.release('deliver');

@@ -9,7 +9,7 @@ const APPLICATION_DATA = 23;
 const lengths = { alert: 19, finished: [53, 69] };
 
 function* tls(skip: Skip, isOfCaller: boolean): Grammar {
-  for (let mayBeFinished = isOfCaller; ; ) {
+  for (let mayBeFinished = isOfCaller; ;) {
     const header = Buffer.from(yield 5, 'latin1');
     if (header[1] !== 3) return;
     const [isData, length] = [header[0] === APPLICATION_DATA, header.readUInt16BE(3)];

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { type ChaosTestResults, categoryNames, type ExperimentResult, resultSchema, verdictSchema } from '@qflow/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { recommendationsOf } from './recommendations.ts';
 import { resilienceScore } from './score.ts';
@@ -31,12 +31,12 @@ test('the score is what its definition says', () => {
   });
 });
 
-test('it lies from 0 to 100, and no verdict that becomes inconclusive raises it', () => {
+test('it lies from 0 to 100, and no verdict that becomes inconclusive raises it', async () => {
   const anyDetail = fc.record({
     share: fc.double({ min: 0, max: 1, noNaN: true }),
     verdict: fc.constantFrom(...verdictSchema.options),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyDetail, { minLength: 1, maxLength: 8 }), fc.nat(), (all, at) => {
       const details = all.map(({ share, verdict }) => served(share, verdict));
       const lost = details.map((detail, place) =>

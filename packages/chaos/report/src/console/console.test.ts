@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
 import { resultSchema } from '@qflow/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { consoleReporter } from './console.ts';
 import { idle, next, statusLine } from './status.ts';
@@ -97,8 +97,8 @@ test.each([60, 80])('reasons stand whole below their rows on a terminal of %d co
   expect(table).not.toContain('…');
 });
 
-test('no line is wider than the terminal', () => {
-  fc.assert(
+test('no line is wider than the terminal', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 24, max: 160 }), (width) => {
       for (const line of summary(fixture, { width, colors: false }).split('\n')) {
         expect(widthOf(line)).toBeLessThanOrEqual(width);
@@ -107,8 +107,8 @@ test('no line is wider than the terminal', () => {
   );
 });
 
-test('the status line keeps within its width and carries no control character, whatever a node is called', () => {
-  fc.assert(
+test('the status line keeps within its width and carries no control character, whatever a node is called', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary' }), fc.integer({ min: 1, max: 80 }), (text, width) => {
       const status = next(idle, { kind: 'fault', id, description: `\u001b[31m${text}`, stage: 'injected' });
       const line = statusLine(status, width);
@@ -123,8 +123,8 @@ test('a joined emoji takes two columns, and a half-width katakana one', () => {
   expect([widthOf('👨‍👩‍👧'), widthOf('ｱｲｳｴ')]).toEqual([2, 4]);
 });
 
-test('wrapping loses no character but spaces', () => {
-  fc.assert(
+test('wrapping loses no character but spaces', async () => {
+  await fc.assert(
     fc.property(fc.string(), fc.integer({ min: 2, max: 40 }), (text, width) => {
       expect(wrap(text, width).join('').replace(/\s/g, '')).toBe(fit(text, 1_000_000).replace(/\s/g, ''));
     }),

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { type ChaosTestResults, resultSchema } from '@qflow/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { runWith } from '../testing/runs.ts';
 import { formats } from './catalogue.ts';
@@ -83,7 +83,7 @@ const hostile = fc.oneof(
 /** As in CommonMark, a span ends at the next run of exactly as many backticks. An escaped backtick begins none. */
 const codeSpan = /\\.|(?<!`)(`+)(?!`).*?(?<!`)\1(?!`)/g;
 
-test('no text from outside becomes markup, in any format that has markup', () => {
+test('no text from outside becomes markup, in any format that has markup', async () => {
   const tags = (name: string, text: string) =>
     (formats.find((format) => format.name === name)?.render(withTexts((old) => old + text)) ?? []).map(({ content }) =>
       ((name === 'markdown' ? content.replace(codeSpan, '') : content).match(/<[^>]*>/g) ?? [])
@@ -92,7 +92,7 @@ test('no text from outside becomes markup, in any format that has markup', () =>
     );
   const expected = { html: tags('html', ''), junit: tags('junit', ''), markdown: tags('markdown', '') };
 
-  fc.assert(
+  await fc.assert(
     fc.property(hostile, (text) => {
       for (const name of ['html', 'junit', 'markdown'] as const) expect(tags(name, text)).toEqual(expected[name]);
     }),

@@ -1,5 +1,5 @@
 import type { ChaosVerdict } from '@qflow/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { compared } from './comparison.ts';
 import { holm, rankSumTest, signedRankTest } from './rank-tests.ts';
@@ -30,9 +30,9 @@ describe('the tests', () => {
     expect(signedRankTest([])).toBe(1);
   });
 
-  test('without a change a test errs no more often than it says', () => {
+  test('without a change a test errs no more often than it says', async () => {
     const values = fc.array(fc.integer({ min: 0, max: 3 }), { minLength: 2, maxLength: 7 });
-    fc.assert(
+    await fc.assert(
       fc.property(values, fc.integer({ min: 1, max: 6 }), (all, cut) => {
         const size = Math.min(cut, all.length - 1);
         // Over every choice of the later ones, at most a share p has a probability up to p.

@@ -1,20 +1,8 @@
 import { existsSync } from 'node:fs';
-import * as modules from 'node:module';
+import { registerHooks } from 'node:module';
 import { pathToFileURL } from 'node:url';
 
-/** Beside this file once it is built, and in the package where all is one. */
-const hooks = new URL('../../dist/module/hooks.js', import.meta.url);
-
-type Hooks = typeof import('./hooks.ts');
-/** From Node.js 22.15 on; before, hooks run in a thread of their own. */
-const { registerHooks } = modules as unknown as { readonly registerHooks?: (hooks: Hooks) => void };
-
-let areHooked: Promise<void> | undefined;
-
-async function hook(): Promise<void> {
-  if (registerHooks === undefined) modules.register(hooks.href);
-  else registerHooks((await import(hooks.href)) as Hooks);
-}
+let areHooked: Promise<unknown> | undefined;
 
 /** Whether `--target` names a file, not one of the catalogue. */
 export const isModule = (name: string): boolean => /\.[cm]?[jt]s$/.test(name);
@@ -35,7 +23,7 @@ export async function exportsOfPackage(name: string, directory: string): Promise
 }
 
 async function imported(url: string, path: string): Promise<Readonly<Record<string, unknown>>> {
-  areHooked ??= hook();
+  areHooked ??= import('./hooks.ts').then(registerHooks);
   await areHooked;
   try {
     return (await import(url)) as Readonly<Record<string, unknown>>;

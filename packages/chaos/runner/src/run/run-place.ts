@@ -62,7 +62,7 @@ function lines(path: string) {
       if (failure !== undefined) return;
       try {
         const bytes = Buffer.from(`${line}\n`);
-        for (let written = 0; written < bytes.length; ) written += writeSync(file, bytes, written);
+        for (let written = 0; written < bytes.length;) written += writeSync(file, bytes, written);
       } catch (thrown) {
         failure = thrown;
       }

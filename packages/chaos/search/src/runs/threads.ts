@@ -65,7 +65,7 @@ export function runsInThreads(program: URL, width: number, sources: Sources): Ru
       else idle.push(worker);
       next();
     });
-    worker.on('error', (thrown) => lost(worker, thrown.message));
+    worker.on('error', (thrown: Error) => lost(worker, thrown.message));
     worker.on('exit', (code) => lost(worker, `its thread ended with ${code}`));
     return worker;
   }

@@ -2,8 +2,7 @@ import type { Entry } from '../state/audit-log.ts';
 import type { RunProgress } from './jobs.ts';
 
 type Payload =
-  | Entry
-  | { readonly at: string; readonly event: 'progress'; readonly run: string; readonly progress: RunProgress };
+  Entry | { readonly at: string; readonly event: 'progress'; readonly run: string; readonly progress: RunProgress };
 
 export type LiveEvent = { readonly id: number } & Payload;
 

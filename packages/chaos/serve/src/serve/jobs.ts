@@ -19,8 +19,7 @@ export type Job =
   | { readonly kind: 'alert'; readonly channels: Setup['alerts']; readonly alert: Alert };
 
 export type RunProgress =
-  | Progress
-  | ({ readonly kind: 'experiment-finished' } & Pick<ExperimentResult, 'id' | 'verdict' | 'reason'>);
+  Progress | ({ readonly kind: 'experiment-finished' } & Pick<ExperimentResult, 'id' | 'verdict' | 'reason'>);
 
 export interface JobMessage {
   readonly setup?: Setup;

@@ -1,6 +1,6 @@
 import { Agent, type IncomingHttpHeaders, type IncomingMessage, request } from 'node:http';
 import { Agent as SecureAgent, request as secureRequest } from 'node:https';
-import { brotliDecompressSync, inflateRawSync, unzipSync } from 'node:zlib';
+import { brotliDecompressSync, inflateRawSync, unzipSync, zstdDecompressSync } from 'node:zlib';
 import { type Cause, errorAndCauseOf } from '@qflow/core';
 import type { PlainRequest } from './request-template.ts';
 import { type Tls, tlsAdvice } from './tls.ts';
@@ -126,6 +126,7 @@ async function textOf(response: IncomingMessage): Promise<string> {
 export function decompressed(body: Buffer, coding: string): Buffer {
   const bound = { maxOutputLength: MOST_BYTES };
   if (coding === 'br') return brotliDecompressSync(body, bound);
+  if (coding === 'zstd') return zstdDecompressSync(body, bound);
   // Some servers leave out zlib's header, whose first byte names method 8.
   if (coding === 'deflate' && body[0]! % 16 !== 8) return inflateRawSync(body, bound);
   return ['gzip', 'x-gzip', 'deflate'].includes(coding) ? unzipSync(body, bound) : body;

@@ -61,7 +61,7 @@ export class HttpObserver {
     if (this.#options.leader === undefined || cluster.nodes.length === 1) return null;
     const endNs = cluster.clock.nowNs() + withinMs * 1e6;
     // Twice in a row: where every node claims to lead, a failed request can leave one claim alone.
-    for (let agreed = 0; agreed < 2; ) {
+    for (let agreed = 0; agreed < 2;) {
       const votes = (await cluster.observe(workload.timeoutMs)).flatMap(({ leader }) => leader ?? []);
       const hasMajority = votes.some((name) => 2 * votes.filter((vote) => vote === name).length > votes.length);
       agreed = hasMajority ? agreed + 1 : 0;

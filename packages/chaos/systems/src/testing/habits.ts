@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { brotliCompressSync, deflateSync, gzipSync } from 'node:zlib';
+import { brotliCompressSync, deflateSync, gzipSync, zstdCompressSync } from 'node:zlib';
 
 export type Response = readonly [status: number, body?: unknown];
 
@@ -32,7 +32,13 @@ const envelopes: readonly ((value: string, key: string) => unknown)[] = [
   (value, key) => [{ Key: key, Value: btoa(value) }],
 ];
 
-const codings = { identity: (text: string) => text, gzip: gzipSync, deflate: deflateSync, br: brotliCompressSync };
+const codings = {
+  identity: (text: string) => text,
+  gzip: gzipSync,
+  deflate: deflateSync,
+  br: brotliCompressSync,
+  zstd: zstdCompressSync,
+};
 
 /** A seeded mix of the ways in which HTTP stores differ. None of them makes a store unsound. */
 export function habitsOf(seed: number) {

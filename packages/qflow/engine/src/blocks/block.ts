@@ -30,8 +30,7 @@ export const blockNameCodec: Codec<BlockName> = {
 
 /** What became of a client's block. */
 export type KeepAnswer =
-  | { readonly outcome: 'ok'; readonly cid: string }
-  | { readonly outcome: 'fail'; readonly reason: KeepFailure };
+  { readonly outcome: 'ok'; readonly cid: string } | { readonly outcome: 'fail'; readonly reason: KeepFailure };
 
 export type KeepFailure =
   /** Too few nodes could be reached, or had room, to keep as many copies as it takes. */
@@ -42,8 +41,7 @@ export type KeepFailure =
   | 'storage-failed';
 
 export type ReadAnswer =
-  | { readonly outcome: 'ok'; readonly content: Uint8Array }
-  | { readonly outcome: 'fail'; readonly reason: ReadFailure };
+  { readonly outcome: 'ok'; readonly content: Uint8Array } | { readonly outcome: 'fail'; readonly reason: ReadFailure };
 
 export type ReadFailure =
   /** No pin names it, and none of a quorum of nodes has it. */

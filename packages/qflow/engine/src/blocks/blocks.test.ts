@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { BlockCluster } from './testing/block-cluster.ts';
 
@@ -204,13 +204,13 @@ describe('blocks', () => {
     expect(cluster.world.eventsExecuted).toBe(eventsExecuted);
   });
 
-  test('come through whatever befalls f nodes at a time, over links that lose messages', () => {
+  test('come through whatever befalls f nodes at a time, over links that lose messages', async () => {
     const action = fc.record({
       node: fc.nat(3),
       what: fc.constantFrom('crash', 'wipe', 'damage', 'part'),
       forMs: fc.integer({ min: 0, max: 6_000 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(), fc.array(action, { minLength: 1, maxLength: 5 }), (seed, actions) => {
         const cluster = new BlockCluster({ seed, link: { loss: 0.02 } });
         const contents = [1, 2, 3].map((one) => contentOf(70_000 * one, one));

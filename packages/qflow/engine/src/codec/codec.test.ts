@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type Codec, decode, encode, type ValueOf } from './codec.ts';
 import { list, optional, struct, union } from './composites.ts';
@@ -37,10 +37,10 @@ const anything = fc.record({
 });
 
 describe('a codec', () => {
-  test('writes long and short arrays in their order, also after one that it refused', () => {
+  test('writes long and short arrays in their order, also after one that it refused', async () => {
     const arrays = list(bytes({ atMost: 10_000 }), { atMost: 8 });
     const lengths = fc.array(fc.oneof(fc.nat(100), fc.integer({ min: 4_090, max: 4_100 })), { maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(lengths, (drawn) => {
         const given = drawn.map((length, place) => Uint8Array.from({ length }, (_, index) => index * 7 + place));
         expect(() => encode(arrays, [new Uint8Array(5_000), new Uint8Array(10_001)])).toThrow(Malformed);
@@ -49,16 +49,16 @@ describe('a codec', () => {
     );
   });
 
-  test('gives back what it was given', () => {
-    fc.assert(
+  test('gives back what it was given', async () => {
+    await fc.assert(
       fc.property(anything, (value) => {
         expect(decode(everything, encode(everything, value))).toEqual(value);
       }),
     );
   });
 
-  test('refuses every truncation and every trailing byte', () => {
-    fc.assert(
+  test('refuses every truncation and every trailing byte', async () => {
+    await fc.assert(
       fc.property(anything, fc.nat(255), (value, extra) => {
         const whole = encode(everything, value);
         for (let length = 0; length < whole.length; length += 1) {
@@ -70,13 +70,13 @@ describe('a codec', () => {
     );
   });
 
-  test('reads no bytes but those that it would write', () => {
+  test('reads no bytes but those that it would write', async () => {
     const mutated = fc.tuple(anything, fc.nat(), fc.nat(255)).map(([value, place, byte]) => {
       const whole = encode(everything, value);
       whole[place % whole.length] = byte;
       return whole;
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(mutated, binary({ minLength: 0, maxLength: 40 })), (candidate) => {
         let value: ValueOf<typeof everything>;
         try {

@@ -1,5 +1,5 @@
 import type { Json } from '@qflow/ports';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { decode, encode } from './codec.ts';
 import { greatestJsonDepth, json } from './json.ts';
@@ -13,8 +13,8 @@ const read = (hex: string): Json => decode(codec, Uint8Array.from(Buffer.from(he
 const plain = (value: unknown): Json => JSON.parse(JSON.stringify(value)) as Json;
 
 describe('the binary form of JSON', () => {
-  test('comes back as the same value, and as the same bytes whatever the order of fields', () => {
-    fc.assert(
+  test('comes back as the same value, and as the same bytes whatever the order of fields', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 4 }), (drawn) => {
         const value = plain(drawn);
         const bytes = encode(codec, value);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { toleratedFaults } from '../rules.ts';
 import type { BlockHeader } from './block.ts';
@@ -70,9 +70,9 @@ describe('the leader schedule', () => {
     expect(back.standings[2]).toEqual({ failures: 0, suspendedFrom: 0, suspendedUntil: 0 });
   });
 
-  test('never suspends more than f, whatever the chain looks like, and always names a leader', () => {
+  test('never suspends more than f, whatever the chain looks like, and always names a leader', async () => {
     const gaps = fc.array(fc.tuple(fc.integer({ min: 1, max: 40 }), fc.nat(15)), { maxLength: 60 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 16 }), gaps, fc.nat(15), (validators, steps, byzantineNode) => {
         const quarantined = toleratedFaults(validators) > 0 ? [byzantineNode % validators] : [];
         let schedule = firstSchedule(validators);

@@ -1,5 +1,5 @@
 import { fastHash } from '@qflow/simulation';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { decode, encode } from '../codec/codec.ts';
 import { Malformed } from '../codec/malformed.ts';
@@ -73,15 +73,15 @@ const message = fc.oneof(
 ) as fc.Arbitrary<Message>;
 
 describe('a message', () => {
-  test('comes out as it went in', () => {
-    fc.assert(
+  test('comes out as it went in', async () => {
+    await fc.assert(
       fc.property(message, (sent) => {
         expect(decode(codec, encode(codec, sent))).toEqual(sent);
       }),
     );
   });
 
-  test('with a byte changed, cut off or added is refused or is another message, and throws nothing but Malformed', () => {
+  test('with a byte changed, cut off or added is refused or is another message, and throws nothing but Malformed', async () => {
     const spoiled = fc.tuple(message, fc.nat(), fc.nat(255), fc.nat(2)).map(([sent, place, byte, how]) => {
       const whole = encode(codec, sent);
       if (how === 0) {
@@ -93,7 +93,7 @@ describe('a message', () => {
       whole[place % whole.length] = byte;
       return whole;
     });
-    fc.assert(
+    await fc.assert(
       fc.property(spoiled, (received) => {
         try {
           expect(encode(codec, decode(codec, received))).toEqual(received);

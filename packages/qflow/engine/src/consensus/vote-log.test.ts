@@ -1,5 +1,5 @@
 import type { Log, Ports, Storage } from '@qflow/ports';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { contradictions, SmallCluster } from './testing/small-cluster.ts';
 import { consensusLogName, initializeLog } from './vote-log.ts';
@@ -86,8 +86,8 @@ const deaths = fc.record({
 });
 
 describe('a node that dies at any point of writing its votes', () => {
-  test('and comes back never contradicts what it said before, and gets everything final', () => {
-    fc.assert(
+  test('and comes back never contradicts what it said before, and gets everything final', async () => {
+    await fc.assert(
       fc.property(deaths, ({ seed, moment, nth }) => {
         const { cluster } = lifeWithDeath(seed, moment, nth, false);
         expect(contradictions(cluster.said('vote'))).toEqual([]);
@@ -98,8 +98,8 @@ describe('a node that dies at any point of writing its votes', () => {
     );
   });
 
-  test('with its disk lost never contradicts what it said before, and gets everything final', () => {
-    fc.assert(
+  test('with its disk lost never contradicts what it said before, and gets everything final', async () => {
+    await fc.assert(
       fc.property(deaths, ({ seed, moment, nth }) => {
         const { cluster } = lifeWithDeath(seed, moment, nth, true);
         expect(cluster.reaches(12, 30_000)).toBe(true);
@@ -109,10 +109,10 @@ describe('a node that dies at any point of writing its votes', () => {
     );
   });
 
-  test('really dies there in most of these runs', () => {
-    const outcomes = fc
-      .sample(deaths, { numRuns: 30, seed: 7 })
-      .map(({ seed, moment, nth }) => lifeWithDeath(seed, moment, nth, false).died);
+  test('really dies there in most of these runs', async () => {
+    const outcomes = (await fc.sample(deaths, { numRuns: 30, seed: 7 })).map(
+      ({ seed, moment, nth }) => lifeWithDeath(seed, moment, nth, false).died,
+    );
     expect(outcomes.filter(Boolean).length).toBeGreaterThan(20);
   });
 });

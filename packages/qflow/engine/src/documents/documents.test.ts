@@ -1,5 +1,5 @@
 import type { Network } from '@qflow/ports';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { applyUpdate, Doc, encodeStateAsUpdate } from 'yjs';
 import { seedCount } from '../../../../../tests/support/seeds.ts';
@@ -256,8 +256,8 @@ describe('whatever happens', () => {
     },
   );
 
-  test('all nodes end with the same, and every acknowledged entry is in it', () => {
-    fc.assert(
+  test('all nodes end with the same, and every acknowledged entry is in it', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 1_000_000 }),
         fc.array(action, { minLength: 5, maxLength: 40 }),

@@ -1,5 +1,5 @@
 import type { Network } from '@qflow/ports';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { seedCount } from '../../../../../tests/support/seeds.ts';
 import { decode, encode } from '../codec/codec.ts';
@@ -178,8 +178,8 @@ describe('whatever happens', () => {
     },
   );
 
-  test('every node delivers every acknowledged event once and in causal order, and takes back nothing that it showed', () => {
-    fc.assert(
+  test('every node delivers every acknowledged event once and in causal order, and takes back nothing that it showed', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 1_000_000 }),
         fc.array(action, { minLength: 5, maxLength: 40 }),

@@ -1,5 +1,5 @@
 import type { Json } from '@qflow/ports';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { holds } from './condition.ts';
 import type { Relation } from './flow.ts';
@@ -20,10 +20,10 @@ function endOf(is: Relation, input: Json) {
 }
 
 describe('a condition', () => {
-  test('finds a text in another where the platform does', () => {
+  test('finds a text in another where the platform does', async () => {
     const few = fc.string({ unit: fc.constantFrom('a', 'b'), maxLength: 12 });
     const shorter = fc.string({ unit: fc.constantFrom('a', 'b'), maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(few, shorter, (text, sought) => {
         expect(isSo(text, 'containing', sought)).toBe(text.includes(sought));
       }),

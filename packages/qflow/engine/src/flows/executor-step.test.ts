@@ -310,7 +310,7 @@ describe('an executor', () => {
     };
     // Until this node is the third in line, which begins once the leg is late.
     const standBy = (tookMs: number): void => {
-      for (let runs = -1; runs !== hand.runs; ) {
+      for (let runs = -1; runs !== hand.runs;) {
         runs = hand.runs;
         goOnAfter(tookMs, 1);
       }

@@ -1,5 +1,5 @@
 import type { Json } from '@qflow/ports';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { decode, encode } from '../codec/codec.ts';
 import type { Execution } from './execution.ts';
@@ -275,27 +275,32 @@ function reference(flow: Flow, from: string, input: Json): boolean {
 }
 
 describe('a random flow', () => {
-  test('ends as a plain recursive reading of it does, in whatever order its branches are run', () => {
+  test('ends as a plain recursive reading of it does, in whatever order its branches are run', async () => {
     let failures = 0;
-    fc.assert(
-      fc.property(randomFlow, fc.boolean(), fc.infiniteStream(fc.nat(31)), (flow, input, draws) => {
-        let execution = start(flow, input);
-        while (execution.status === 'running') {
-          const open = [...readySteps(flow, execution), ...retryingSteps(flow, execution)];
-          const { value: draw } = draws.next();
-          const chosen = open[(draw as number) % open.length];
-          expect(chosen).toBeDefined();
-          const { id: cursor, step, attempt } = (chosen as (typeof open)[number]).cursor;
-          execution = advance(flow, execution, { cursor, step, attempt, outcome: outcomeOf(step, attempt) });
-          const readBack = decode(executionCodec, encode(executionCodec, execution));
-          expect(readBack).toEqual(execution);
-          // Steps see the order of fields, too: the same at a node that was restarted.
-          expect(JSON.stringify(stepInput(readBack, 1))).toBe(JSON.stringify(stepInput(execution, 1)));
-        }
-        const completes = reference(flow, (flow.steps[0] as Step).id, input);
-        failures += completes ? 0 : 1;
-        expect(execution.status).toBe(completes ? 'completed' : 'failed');
-      }),
+    await fc.assert(
+      fc.property(
+        randomFlow,
+        fc.boolean(),
+        fc.iterator(fc.nat(31), { minLength: Number.POSITIVE_INFINITY }),
+        (flow, input, draws) => {
+          let execution = start(flow, input);
+          while (execution.status === 'running') {
+            const open = [...readySteps(flow, execution), ...retryingSteps(flow, execution)];
+            const { value: draw } = draws.next();
+            const chosen = open[(draw as number) % open.length];
+            expect(chosen).toBeDefined();
+            const { id: cursor, step, attempt } = (chosen as (typeof open)[number]).cursor;
+            execution = advance(flow, execution, { cursor, step, attempt, outcome: outcomeOf(step, attempt) });
+            const readBack = decode(executionCodec, encode(executionCodec, execution));
+            expect(readBack).toEqual(execution);
+            // Steps see the order of fields, too: the same at a node that was restarted.
+            expect(JSON.stringify(stepInput(readBack, 1))).toBe(JSON.stringify(stepInput(execution, 1)));
+          }
+          const completes = reference(flow, (flow.steps[0] as Step).id, input);
+          failures += completes ? 0 : 1;
+          expect(execution.status).toBe(completes ? 'completed' : 'failed');
+        },
+      ),
       { numRuns: 500 },
     );
     expect(failures).toBeGreaterThan(20);

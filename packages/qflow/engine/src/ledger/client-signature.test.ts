@@ -1,5 +1,5 @@
 import { createWorld } from '@qflow/simulation';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { clientNameOf, publicKeyIn } from './client-name.ts';
 import { clientSignatures, signRequest } from './client-signature.ts';
@@ -14,8 +14,8 @@ const signed = signRequest(world.signer('a'), place, asked);
 const holds = (request: Request, of = place): boolean =>
   clientSignatures(verifier, of).hold(request, encodeRequest(request));
 
-test('a name of 51 characters stands for each key, and no other name does', () => {
-  fc.assert(
+test('a name of 51 characters stands for each key, and no other name does', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ minLength: 32, maxLength: 32 }), (key) => {
       const name = clientNameOf(key);
       expect(name).toBe(`ed25519.${Buffer.from(key).toString('base64url')}`);

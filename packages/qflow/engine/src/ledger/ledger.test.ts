@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { defaultLimits } from '../configuration.ts';
 import type { Position } from '../consensus/application.ts';
@@ -92,8 +92,8 @@ describe('the ledger', () => {
     ]);
   });
 
-  test('agrees with a plain map, with each request carried out once, over any views', () => {
-    fc.assert(
+  test('agrees with a plain map, with each request carried out once, over any views', async () => {
+    await fc.assert(
       fc.property(fc.array(requests, { maxLength: 15 }), (blocks) => {
         let state = ledger.genesis();
         const registers = new Map<string, { value: string | null; version: number }>();
@@ -140,8 +140,8 @@ describe('the ledger', () => {
     );
   });
 
-  test('comes to the same root however the same requests are divided into blocks', () => {
-    fc.assert(
+  test('comes to the same root however the same requests are divided into blocks', async () => {
+    await fc.assert(
       fc.property(requests, fc.array(fc.boolean(), { minLength: 30, maxLength: 30 }), (all, cuts) => {
         const whole = run(ledger.genesis(), 3, all);
         let state = ledger.genesis();
@@ -176,8 +176,8 @@ describe('the ledger', () => {
     ]);
   });
 
-  test('forgets every answer in time', () => {
-    fc.assert(
+  test('forgets every answer in time', async () => {
+    await fc.assert(
       fc.property(requests, (all) => {
         const { state } = run(ledger.genesis(), 1, all);
         const writes = all.filter(({ operation }) => operation.kind !== 'read');
@@ -206,8 +206,8 @@ describe('the ledger', () => {
     expect(bounded.admits(bounded.genesis(), 12, write(11))).toBe(false);
   });
 
-  test('comes back whole from its snapshot, and only from that', () => {
-    fc.assert(
+  test('comes back whole from its snapshot, and only from that', async () => {
+    await fc.assert(
       fc.property(requests, fc.nat(), fc.integer({ min: 1, max: 255 }), (all, place, change) => {
         const { state, stateRoot: root } = run(ledger.genesis(), 3, all);
         const restored = throughSnapshot(hash, state);
@@ -230,8 +230,8 @@ describe('the ledger', () => {
 describe('a request', () => {
   const write = (overrides: Partial<Request>): Request => request({ kind: 'write', key: 'x', value: 'a' }, overrides);
 
-  test('comes back from its bytes', () => {
-    fc.assert(
+  test('comes back from its bytes', async () => {
+    await fc.assert(
       fc.property(requests, (all) => {
         expect(all.map(encodeRequest).map(decodeRequest)).toEqual(all);
       }),

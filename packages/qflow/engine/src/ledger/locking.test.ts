@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { soundRules } from '../rules.ts';
 import { noLegs } from './flow-parts.ts';
@@ -123,8 +123,8 @@ const anyOperation: fc.Arbitrary<Operation> = fc.oneof(
   fc.tuple(fc.constantFrom('1', '2'), token, lock).map((asked) => write(...asked)),
 );
 
-test('whatever is asked, no token is given twice, none is good after a greater one, and all comes back from its encoding', () => {
-  fc.assert(
+test('whatever is asked, no token is given twice, none is good after a greater one, and all comes back from its encoding', async () => {
+  await fc.assert(
     fc.property(fc.array(anyOperation, { maxLength: 30 }), (operations) => {
       const { state, stateRoot: root, results } = run(operations);
       const newest = new Map<string, number>();

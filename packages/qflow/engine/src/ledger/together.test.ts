@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { soundRules } from '../rules.ts';
 import { noLegs } from './flow-parts.ts';
@@ -123,8 +123,8 @@ const operation: fc.Arbitrary<Operation> = fc.oneof(
   }),
 );
 
-test('any of them come to what they would on a plain map, and back from their encodings', () => {
-  fc.assert(
+test('any of them come to what they would on a plain map, and back from their encodings', async () => {
+  await fc.assert(
     fc.property(fc.array(operation, { maxLength: 20 }), (operations) => {
       const registers = new Map<string, { readonly value: string | null; readonly version: number }>();
       const found = (name: string) => registers.get(name) ?? { value: null, version: 0 };

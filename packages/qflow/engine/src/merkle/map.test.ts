@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { digestOf, get, type MerkleMap, remove, set, values } from './map.ts';
 
@@ -17,8 +17,8 @@ const apply = (map: MerkleMap<string>, actions: readonly { path: Uint8Array; val
   actions.reduce((now, { path, value }) => (value === null ? remove(now, path) : set(now, path, value)), map);
 
 describe('a Merkle map', () => {
-  test('holds what a plain map holds, in the order of the paths', () => {
-    fc.assert(
+  test('holds what a plain map holds, in the order of the paths', async () => {
+    await fc.assert(
       fc.property(fc.array(action, { maxLength: 60 }), (actions) => {
         const model = new Map<string, string>();
         for (const { path, value } of actions) {
@@ -39,8 +39,8 @@ describe('a Merkle map', () => {
     );
   });
 
-  test('has a digest that depends on its content alone, not on the way there', () => {
-    fc.assert(
+  test('has a digest that depends on its content alone, not on the way there', async () => {
+    await fc.assert(
       fc.property(fc.array(action, { maxLength: 60 }), (actions) => {
         const map = apply(null, actions);
         const content = new Map<string, { path: Uint8Array; value: string }>();
@@ -61,8 +61,8 @@ describe('a Merkle map', () => {
     );
   });
 
-  test('has another digest for any other content', () => {
-    fc.assert(
+  test('has another digest for any other content', async () => {
+    await fc.assert(
       fc.property(fc.array(action, { maxLength: 20 }), action, (actions, last) => {
         const before = apply(null, actions);
         const after = apply(before, [last]);
@@ -72,8 +72,8 @@ describe('a Merkle map', () => {
     );
   });
 
-  test('leaves older versions as they were', () => {
-    fc.assert(
+  test('leaves older versions as they were', async () => {
+    await fc.assert(
       fc.property(fc.array(action, { maxLength: 20 }), fc.array(action, { maxLength: 20 }), (actions, more) => {
         const before = apply(null, actions);
         const content = [...values(before)];

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { digestOf, type MerkleMap, set } from './map.ts';
 import { digestOfEntries, digestOfParts, type Part, partsOf, valuesOfPart } from './parts.ts';
@@ -20,8 +20,8 @@ const contents = fc.uniqueArray(fc.string({ maxLength: 12 }), { maxLength: 120 }
 const sizes = fc.integer({ min: 0, max: 400 });
 
 describe('the parts of a map', () => {
-  test('hold every value once, each part proves itself, and all make up the map', () => {
-    fc.assert(
+  test('hold every value once, each part proves itself, and all make up the map', async () => {
+    await fc.assert(
       fc.property(contents, sizes, (values, greatestBytes) => {
         const { map, digest } = mapOf(values);
         const parts = partsOf(map, greatestBytes);
@@ -47,8 +47,8 @@ describe('the parts of a map', () => {
     }
   });
 
-  test('have another digest when an entry is changed, left out or added', () => {
-    fc.assert(
+  test('have another digest when an entry is changed, left out or added', async () => {
+    await fc.assert(
       fc.property(contents, sizes, fc.nat(), (values, greatestBytes, place) => {
         fc.pre(values.length > 0);
         const { map } = mapOf(values);

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { leafDigest, pathOf, rootOf, rootOfPath, treeOf } from './tree.ts';
 
@@ -8,8 +8,8 @@ const leavesOf = (count: number): Uint8Array[] =>
   Array.from({ length: count }, (_, index) => leafDigest(hash, Uint8Array.of(index, index >> 8)));
 
 describe('a Merkle tree', () => {
-  test('leads each leaf to the root from its own position, and from no other', () => {
-    fc.assert(
+  test('leads each leaf to the root from its own position, and from no other', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 40 }), fc.nat(), fc.nat(70), (count, drawn, other) => {
         const leaves = leavesOf(count);
         const position = drawn % count;

@@ -32,7 +32,7 @@ export interface Tree {
 export function treeOf(hash: Hash, leaves: readonly Digest[]): Tree {
   const levels = [leaves];
   const fillers = [fillerAt(hash, 0)];
-  for (let level = leaves; level.length > 1; ) {
+  for (let level = leaves; level.length > 1;) {
     level = levelAbove(hash, level, fillers.at(-1) as Digest);
     levels.push(level);
     fillers.push(fillerAt(hash, fillers.length));

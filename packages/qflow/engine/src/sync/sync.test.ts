@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { seedCount } from '../../../../../tests/support/seeds.ts';
 import type { Message } from '../consensus/messages.ts';
@@ -109,8 +109,8 @@ describe('a node that is further behind than its peers keep blocks', () => {
     isWhole(cluster);
   });
 
-  test('syncs over links that lose, repeat and reorder messages', () => {
-    fc.assert(
+  test('syncs over links that lose, repeat and reorder messages', async () => {
+    await fc.assert(
       fc.property(fc.nat(10_000), fc.boolean(), (seed, isWiped) => {
         const cluster = leftBehind(
           { seed, link: { delayMs: 5, jitterMs: 20, loss: 0.15, duplicate: 0.1, reorder: 0.2 } },
@@ -294,8 +294,8 @@ describe('a node that dies while it takes, writes or fetches a snapshot', () => 
     return { cluster, died };
   }
 
-  test('comes back as a member, whatever it was writing: logs open, votes stand, and the state is the others’', () => {
-    fc.assert(
+  test('comes back as a member, whatever it was writing: logs open, votes stand, and the state is the others’', async () => {
+    await fc.assert(
       fc.property(fc.nat(1_000), deaths, fc.boolean(), (seed, death, fetches) => {
         const { cluster } = lifeWithDeath(seed, death, fetches);
         expect(cluster.of('log-set-aside')).toEqual([]);
@@ -305,10 +305,10 @@ describe('a node that dies while it takes, writes or fetches a snapshot', () => 
     );
   }, 600_000);
 
-  test('really dies there in most of these runs', () => {
-    const outcomes = fc
-      .sample(fc.tuple(fc.nat(1_000), deaths, fc.boolean()), { numRuns: 16, seed: 11 })
-      .map(([seed, death, fetches]) => lifeWithDeath(seed, death, fetches).died);
+  test('really dies there in most of these runs', async () => {
+    const outcomes = (await fc.sample(fc.tuple(fc.nat(1_000), deaths, fc.boolean()), { numRuns: 16, seed: 11 })).map(
+      ([seed, death, fetches]) => lifeWithDeath(seed, death, fetches).died,
+    );
     expect(outcomes.filter(Boolean).length).toBeGreaterThan(8);
   }, 600_000);
 });

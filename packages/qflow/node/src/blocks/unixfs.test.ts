@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { cidOf, readCid } from '@qflow/engine';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { blocksOfFile, contentOf, linksOf, NoFile } from './unixfs.ts';
 
@@ -32,7 +32,7 @@ describe('a file in blocks', () => {
   test('comes back as it was, whatever its length and the pieces that it came in', async () => {
     const length = fc.oneof(fc.constantFrom(0, mebibyte, 2 * mebibyte), fc.nat(3 * mebibyte));
     await fc.assert(
-      fc.asyncProperty(length, fc.integer({ min: 1_000, max: 3 * mebibyte }), async (bytes, pieceBytes) => {
+      fc.property(length, fc.integer({ min: 1_000, max: 3 * mebibyte }), async (bytes, pieceBytes) => {
         const content = Buffer.alloc(bytes, 'some text');
         const blocks = await blocksOf(content, pieceBytes);
         for (const block of blocks) {

@@ -62,7 +62,7 @@ async function* inPieces(content: AsyncIterable<Uint8Array>, size: number): Asyn
   let filled = 0;
   let isFirst = true;
   for await (const bytes of content) {
-    for (let offset = 0; offset < bytes.length; ) {
+    for (let offset = 0; offset < bytes.length;) {
       const taken = bytes.subarray(offset, offset + size - filled);
       piece.set(taken, filled);
       filled += taken.length;

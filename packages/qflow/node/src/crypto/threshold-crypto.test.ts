@@ -2,7 +2,7 @@ import { hkdfSync } from 'node:crypto';
 import { bls12_381 } from '@noble/curves/bls12-381.js';
 import type { Share } from '@qflow/ports';
 import { caught, cryptoChecks, cryptoCompliance } from '@qflow/ports/compliance';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { dealKeys } from './deal-keys.ts';
 import { signerOf } from './ed25519.ts';
@@ -51,10 +51,10 @@ describe.each([...groups.keys()])('%i validators', (validators) => {
   const { cluster, members } = groups.get(validators)!;
   const { quorum } = thresholds(validators);
 
-  test('any quorum of them makes the same signature, which one group key verifies', () => {
+  test('any quorum of them makes the same signature, which one group key verifies', async () => {
     const shares = members.map((member) => member.sign('quorum', message));
     const proofs = new Set<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.shuffledSubarray(shares, { minLength: quorum, maxLength: quorum }), (some) => {
         const combined = members[0]!.combine('quorum', message, some);
         if (!('proof' in combined)) {

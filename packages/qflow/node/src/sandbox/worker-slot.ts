@@ -67,7 +67,7 @@ export class WorkerSlot {
       }
       this.events.onIdle();
     });
-    worker.on('error', (error) => {
+    worker.on('error', (error: Error) => {
       reason = `the worker thread failed: ${error.message}`;
     });
     worker.on('exit', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { crc32c } from './crc32c.ts';
 
@@ -15,8 +15,8 @@ test('goes on from the checksum of what came before', () => {
   expect(crc32c(bytes.subarray(4), crc32c(bytes.subarray(0, 4)))).toBe(0xe3069283);
 });
 
-test('gives for many bytes at once what it gives byte by byte', () => {
-  fc.assert(
+test('gives for many bytes at once what it gives byte by byte', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 100, size: 'max' }), fc.nat(2 ** 32 - 1), (bytes, seed) => {
       expect(crc32c(bytes, seed)).toBe(bytes.reduce((before, byte) => crc32c(Uint8Array.of(byte), before), seed));
     }),

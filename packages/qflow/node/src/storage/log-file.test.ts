@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Log, StorageCorrupt, StorageFailed } from '@qflow/ports';
 import { caught, type LogSubject, logChecks, logCompliance } from '@qflow/ports/compliance';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { fileStorage } from './file-storage.ts';
 import { type Files, realFiles } from './files.ts';
@@ -114,8 +114,8 @@ describe('a log in a file', () => {
     expect(reopened()).toEqual(['x', 'y']);
   });
 
-  test('gives back any records', () => {
-    fc.assert(
+  test('gives back any records', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 5 }), { maxLength: 5 }),
         (groups) => {

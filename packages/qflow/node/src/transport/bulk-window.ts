@@ -39,7 +39,7 @@ export function createBulkWindow(nowMs: () => number): BulkWindow {
       }
       inFlight -= received;
       let tookMs = 0;
-      for (let left = received; left > 0; ) {
+      for (let left = received; left > 0;) {
         const [first] = pieces;
         const taken = Math.min(left, first!.bytes);
         tookMs = nowMs() - first!.sentMs;

@@ -1,4 +1,3 @@
-import './promise-with-resolvers.ts';
 import { privateKeyFromRaw } from '@libp2p/crypto/keys';
 import type { Connection, PeerId, PrivateKey } from '@libp2p/interface';
 import { tcp } from '@libp2p/tcp';

@@ -1,5 +1,5 @@
 import type { Clock, TrafficClass, Waiting } from '@qflow/ports';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type FrameKind, frameReader, writeFrame } from './framing.ts';
 import { createLink, type Link } from './link.ts';
@@ -84,8 +84,8 @@ function frame(kind: FrameKind, payload = ''): Buffer {
 }
 
 describe('frames', () => {
-  test('come out whole, however the stream is cut into pieces', () => {
-    fc.assert(
+  test('come out whole, however the stream is cut into pieces', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.string({ maxLength: 50 })), fc.array(fc.nat(60)), (messages, cuts) => {
         const stream = Buffer.concat(messages.map((value) => frame('message', Buffer.from(value).toString('latin1'))));
         const seen: string[] = [];

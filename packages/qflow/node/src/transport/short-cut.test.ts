@@ -1,4 +1,3 @@
-import './promise-with-resolvers.ts';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import type { Connection, Stream } from '@libp2p/interface';

@@ -1,4 +1,3 @@
-import './promise-with-resolvers.ts';
 import type { Stream } from '@libp2p/interface';
 import { noise } from '@libp2p/noise';
 import { tcp } from '@libp2p/tcp';

@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { JsonUnfit, parseJson, parseValue } from './json-text.ts';
 
 describe('JSON', () => {
-  test('is read like any other, whatever its texts hold', () => {
-    fc.assert(
+  test('is read like any other, whatever its texts hold', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 5 }), (value) => {
         expect(parseJson(JSON.stringify(value))).toEqual(JSON.parse(JSON.stringify(value)));
       }),

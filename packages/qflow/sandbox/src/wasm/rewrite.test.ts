@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { createSandbox } from '../create-sandbox.ts';
 import { assemble, assembleStep } from '../testing/assemble.ts';
@@ -139,9 +139,9 @@ const options = { maximumPages: 100, imports: new Set<string>(), oneNaN: true };
 const argumentsOf = fc.tuple(fc.integer(), fc.integer({ min: -5, max: 5 }), fc.constantFrom(0, -0.5, 1e308, 3));
 
 describe('a rewritten module', () => {
-  test('computes what the plain one computes: results, traps, globals and memory', () => {
+  test('computes what the plain one computes: results, traps, globals and memory', async () => {
     let traps = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(body, argumentsOf, (inner, values) => {
         const plain = assemble(moduleText(inner));
         const { result, global, memory } = call(plain, false, values);
@@ -160,8 +160,8 @@ describe('a rewritten module', () => {
     expect(traps).toBeGreaterThan(0);
   });
 
-  test('charges the same for the same work, whatever its limits are', () => {
-    fc.assert(
+  test('charges the same for the same work, whatever its limits are', async () => {
+    await fc.assert(
       fc.property(body, argumentsOf, (inner, values) => {
         const plain = assemble(moduleText(inner));
         const one = call(rewriteModule(plain, options), true, values);
@@ -232,17 +232,15 @@ describe('a rewritten module', () => {
     expect(sizeAfter(100, 3)).toBe(-1);
   });
 
-  test('is the same in every sandbox, in any order and after any other', () => {
+  test('is the same in every sandbox, in any order and after any other', async () => {
     const sandbox = createSandbox(preparedEngine());
-    const steps = fc
-      .sample(expression, { numRuns: 5, seed: 3 })
-      .map((_, index) =>
-        wasmStep(
-          assembleStep(
-            `(loop (local.set $i (i32.add (local.get $i) (i32.const 1))) (br_if 0 (i32.lt_u (local.get $i) (i32.const ${index * 100}))))`,
-          ),
+    const steps = (await fc.sample(expression, { numRuns: 5, seed: 3 })).map((_, index) =>
+      wasmStep(
+        assembleStep(
+          `(loop (local.set $i (i32.add (local.get $i) (i32.const 1))) (br_if 0 (i32.lt_u (local.get $i) (i32.const ${index * 100}))))`,
         ),
-      );
+      ),
+    );
     const first = steps.map((step) => sandbox.run(step));
     expect(
       [...steps]

@@ -72,7 +72,7 @@ export async function replaceSeat(
     }
   }
 
-  for (const lateMs = wire.nowMs() + othersWithinMs; begun().length < others.length && wire.nowMs() < lateMs; ) {
+  for (const lateMs = wire.nowMs() + othersWithinMs; begun().length < others.length && wire.nowMs() < lateMs;) {
     await pause();
   }
   // A node that is still in the first epoch would believe whoever has its keys.

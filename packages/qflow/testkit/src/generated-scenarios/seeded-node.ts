@@ -29,7 +29,7 @@ export async function seededNode({ file, change: [sound, broken] }: HostBug): Pr
     outfile,
     bundle: true,
     platform: 'node',
-    target: 'node20',
+    target: 'node24',
     conditions: ['source'],
     external: ['@chainsafe/blst'],
     define: { 'import.meta.url': 'bundleUrl' },

@@ -1,7 +1,6 @@
 /** What a bug did to a swarm run. `worse`: the swarm run passed no more, and did not fail either. */
 export type Effect =
-  | { readonly kind: 'unreached' | 'none' | 'changed' | 'worse' }
-  | { readonly kind: 'found'; readonly reason: string };
+  { readonly kind: 'unreached' | 'none' | 'changed' | 'worse' } | { readonly kind: 'found'; readonly reason: string };
 
 /** By `keyOf`. */
 export interface Effects {

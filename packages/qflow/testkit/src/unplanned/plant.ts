@@ -36,7 +36,7 @@ export async function plant(bugs: Bugs = unplannedBugs, name = 'trial'): Promise
     absWorkingDir: source('.'),
     bundle: true,
     platform: 'node',
-    target: 'node20',
+    target: 'node24',
     format: 'esm',
     conditions: ['source'],
     logLevel: 'error',

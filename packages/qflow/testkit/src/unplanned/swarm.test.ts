@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Effect, standingOf } from './effects.ts';
 import { lost, type Outcome } from './outcome.ts';
@@ -77,7 +77,7 @@ const anyBugs = fc
 test('groups show what each bug shows alone, in any order of swarm runs, and wherever the work was ended', async () => {
   const anyOrder = fc.shuffledSubarray(seeds, { minLength: SWARMS });
   await fc.assert(
-    fc.asyncProperty(anyBugs, anyOrder, fc.nat(40), async (bugs, order, endsAfter) => {
+    fc.property(anyBugs, anyOrder, fc.nat(40), async (bugs, order, endsAfter) => {
       const effects = new Map<string, Effect>();
       await tryAll(bugs, order, effects, endsAfter).catch((thrown) => expect(thrown).toEqual(new Error('ended')));
       await tryAll(bugs, order, effects);

@@ -30,14 +30,7 @@ import { closedHistory, drawOperation, valueIn } from './register-operations.ts'
 
 /** What may go wrong in a run, each judged on its own. */
 export type Oracle =
-  | 'votes'
-  | 'certificates'
-  | 'agreement'
-  | 'linearizable'
-  | 'proofs'
-  | 'progress'
-  | 'silence'
-  | 'accused';
+  'votes' | 'certificates' | 'agreement' | 'linearizable' | 'proofs' | 'progress' | 'silence' | 'accused';
 
 export interface ConsensusRun {
   readonly seed: number;

@@ -86,6 +86,10 @@ export function patchModules(): void {
       ${TEST_CODE}.test(relative(${JSON.stringify(root)}, fileURLToPath(url)));
     export const load = (${loaderOf})([${list}], ${patched}, rewrite, isTest);`;
   process.env[LOADER_VARIABLE] = '1';
+  // Node.js 26 deprecates this call, but the newer hooks would see a source only after the project's own loaders have changed it.
+  const wasQuiet = process.noDeprecation;
+  if (!wasQuiet) process.noDeprecation = true;
   Module.register(`data:text/javascript,${encodeURIComponent(loader)}`);
+  if (!wasQuiet) process.noDeprecation = false;
   delete process.env[LOADER_VARIABLE];
 }

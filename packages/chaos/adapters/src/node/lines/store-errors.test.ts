@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { errorsIn } from './store-errors.ts';
 
@@ -17,10 +17,10 @@ test.each([
   expect(errorsIn(Buffer.from(value, 'latin1'))).toEqual([]);
 });
 
-test('no bytes make it throw or hang', () => {
+test('no bytes make it throw or hang', async () => {
   const starts = fc.constantFrom('', '$9', 'E\0\0', mongodb('\x03').slice(0, -1));
 
-  fc.assert(
+  await fc.assert(
     fc.property(starts, fc.uint8Array(), (start, rest) => {
       errorsIn(Buffer.concat([Buffer.from(start, 'latin1'), rest]));
     }),

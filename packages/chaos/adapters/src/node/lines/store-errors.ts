@@ -33,7 +33,7 @@ function* redis(chunk: Buffer): Iterable<string> {
 
 function* mongodb(chunk: Buffer): Iterable<string> {
   if (chunk.length < FIRST_FIELD_AT || chunk.readInt32LE(12) !== OP_MSG) return;
-  for (let at = FIRST_FIELD_AT; chunk[at]; ) {
+  for (let at = FIRST_FIELD_AT; chunk[at];) {
     const valueAt = chunk.indexOf(0, at) + 1;
     if (valueAt === 0) return;
     if (chunk[at] === BSON.int32 && chunk.toString('latin1', at + 1, valueAt) === 'code\0')

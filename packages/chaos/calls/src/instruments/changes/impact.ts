@@ -10,8 +10,7 @@ import { functionsAt } from './outline.ts';
  * too, but is no proof that cases will reach a function, since a test may have called it.
  */
 export type Occasion =
-  | { readonly kind: 'start' | 'other' }
-  | { readonly kind: 'request' | 'refusal' | 'nearby'; readonly endpoint: string };
+  { readonly kind: 'start' | 'other' } | { readonly kind: 'request' | 'refusal' | 'nearby'; readonly endpoint: string };
 
 const isPython = (file: string): boolean => extname(file) === '.py';
 

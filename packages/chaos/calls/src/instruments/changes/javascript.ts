@@ -18,7 +18,7 @@ function pluginsFor(path: string): ParserPlugin[] {
     : path.endsWith('tsx')
       ? ['typescript', 'jsx']
       : ['jsx'];
-  return [...language, 'decorators-legacy', 'decoratorAutoAccessors', 'deprecatedImportAssert'];
+  return [...language, 'decorators-legacy', 'decoratorAutoAccessors'];
 }
 
 /** Also of TypeScript. @throws SyntaxError */
@@ -44,6 +44,7 @@ export function outlineOfJavaScript(source: string, path: string): SourceOutline
     `{${Object.entries(value).flatMap(([key, part]) => (layoutKeys.has(key) ? [] : `${key}:${textOf(part, name, outer)}`))}}`;
 
   function textOf(value: unknown, around = '', outer?: SourceFunction): string {
+    if (typeof value === 'bigint') return `${value}n`;
     if (typeof value !== 'object' || value === null) return JSON.stringify(value) ?? '';
     const node = value as Node;
     const name = nameIn(node, around).slice(0, MOST_NAME_CHARACTERS);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { added, read, row, word } from '../../testing/shorthand.ts';
 import { areEqual, compare, differencesOf } from './compare.ts';
@@ -18,10 +18,10 @@ function differences(
   );
 }
 
-test('runs that the masks have learnt from are equal', () => {
+test('runs that the masks have learnt from are equal', async () => {
   const document = fc.dictionary(fc.constantFrom('a', 'b', 'c'), fc.jsonValue({ maxDepth: 2 }));
   const run = fc.tuple(fc.array(document, { maxLength: 2 }), document, document);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(run, { minLength: 2, maxLength: 4 }), (given) => {
       const runs = given.map(([rows, before, after]) => [
         ...rows.slice(0, 1).map((one) => added('t', one)),

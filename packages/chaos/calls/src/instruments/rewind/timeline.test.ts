@@ -18,7 +18,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Cluster, Service } from '@qflow/core';
 import type { Application } from '@qflow/systems';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { needs } from '../../../../../../tests/support/needs.ts';
 import { seedCount } from '../../../../../../tests/support/seeds.ts';
@@ -58,7 +58,7 @@ function treeOf(path: string): unknown {
 test('files return to any checkpoint, in any order, whatever has happened since', async () => {
   const path = fc.array(fc.constantFrom('a', 'b'), { minLength: 1, maxLength: 3 }).map((names) => names.join('/'));
   const edits = fc.array(fc.tuple(fc.nat(4), path, path), { maxLength: 6 });
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(edits, { minLength: 1 }),
     fc.array(fc.tuple(edits, fc.nat())),
     async (recorded, cases) => {

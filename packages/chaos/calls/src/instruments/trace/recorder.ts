@@ -206,7 +206,7 @@ export class Recorder {
   until(wait: Wait, holds: () => unknown, withinMs: number, what?: string): Promise<boolean> {
     const { cluster, signal } = this.#run;
     return this.#waits.during(wait, async () => {
-      for (const beganMs = this.nowMs; ; ) {
+      for (const beganMs = this.nowMs; ;) {
         // Taken first, so that a pause of this process cannot end the wait without a last look.
         const waitedMs = this.nowMs - beganMs;
         const event = new Promise<void>((wake) => (this.#wake = wake));

@@ -6,7 +6,7 @@ import type { Context } from '../attempts/context.ts';
 /** Resolves with the last reply where no plain request is accepted in time. A rate limit may last for hours, and gets only a moment. */
 export async function untilServed(context: Context, entry: Entry, used: State, withinMs: number) {
   const { recorder, processes } = context;
-  for (const beganMs = recorder.nowMs; ; ) {
+  for (const beganMs = recorder.nowMs; ;) {
     await processes.revive();
     const sentAfterMs = recorder.nowMs - beganMs;
     const reply = await sendPlain(context, entry, used);

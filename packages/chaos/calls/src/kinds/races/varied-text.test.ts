@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { rowOf } from '../../testing/exchanges.ts';
 import { withNeighbours, withReversedLists, withSwapped, withSwappedRows } from './varied-text.ts';
@@ -18,11 +18,11 @@ test('two words are swapped only where each stands once', () => {
   expect(withSwapped('/\nfrom=1&to=2&cents=1', '1', '2')).toBeUndefined();
 });
 
-test('a list is reversed whatever its elements hold', () => {
+test('a list is reversed whatever its elements hold', async () => {
   const reverses = fc.property(fc.array(fc.jsonValue()), fc.string(), (list, note) => {
     expect(withReversedLists(JSON.stringify({ note, list }))).toBe(JSON.stringify({ note, list: list.toReversed() }));
   });
-  fc.assert(reverses, { seed: 1 });
+  await fc.assert(reverses, { seed: 1 });
   expect(withReversedLists('{"ids": [{a.id},{b.id}]}')).toBe('{"ids": [{b.id},{a.id}]}');
 });
 

@@ -130,7 +130,7 @@ function splitterOf(parts: readonly string[]): ((text: string) => readonly strin
   return (text) => {
     const found: string[] = [];
     let last = lengths[0] ?? 0;
-    for (let at = 0; at < text.length; ) {
+    for (let at = 0; at < text.length;) {
       // Parts are mostly as long as the one before.
       const isKnown = (size: number) => known.has(text.slice(at, at + size));
       const length = isKnown(last) ? last : lengths.find(isKnown);

@@ -87,7 +87,7 @@ export function findsOrder(problem: Problem, model: Model, spending: Spending): 
     done = trail.pop()!;
     state = trail.pop()!;
     if (choice > slots) spare[choice - slots - 1]! += 1;
-    for (const first = trail.pop()!; event > first; ) {
+    for (const first = trail.pop()!; event > first;) {
       const code = events[--event]!;
       const slot = slotOf[code < 0 ? ~code : code]!;
       if (slot < 0) spare[crashedOf[classOf[code]!]!]! -= 1;

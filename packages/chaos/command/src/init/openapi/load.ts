@@ -29,12 +29,14 @@ export async function load(source: string, project: string): Promise<Loaded> {
 
   // The library's own resolvers would read any file and any host.
   const problems = new Set<string>();
+  const ownErrors = new Set<unknown>();
   async function read(file: FileInfo): Promise<string> {
     try {
       return (await reader.read(new URL(file.url, url))).text;
     } catch (thrown) {
       // The library drops the reason.
       problems.add(`${basename(file.url)}: ${(thrown as Error).message}`);
+      ownErrors.add(thrown);
       throw thrown;
     }
   }
@@ -49,7 +51,12 @@ export async function load(source: string, project: string): Promise<Loaded> {
   } catch (thrown) {
     if (thrown instanceof RangeError) throw new Error('is nested too deeply');
     if (!(thrown instanceof JSONParserErrorGroup)) throw thrown;
-    for (const { code, message } of thrown.errors) if (code !== 'ERESOLVER') problems.add(message);
+    for (const { code, message, cause } of thrown.errors) {
+      if (code !== 'ERESOLVER') problems.add(message);
+      // Any other error of this kind is the library's own refusal, after which it resolves nothing in that part.
+      else if (!ownErrors.has(cause))
+        throw new Error('refers to a local file; download the document, and name the file');
+    }
   }
   return { document, problems: [...problems] };
 }

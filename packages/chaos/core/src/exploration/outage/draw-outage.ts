@@ -58,7 +58,7 @@ export function withLoad(plain: RunConfiguration, load: number): RunConfiguratio
 
 function entriesOf(strand: Strand, harmMs: number, registry: Registry, random: Random): readonly EntryData[] {
   const entries: EntryData[] = [];
-  for (let atMs = random.between(0, Math.min(strand.restMs, harmMs - 1)); atMs < harmMs; ) {
+  for (let atMs = random.between(0, Math.min(strand.restMs, harmMs - 1)); atMs < harmMs;) {
     const forMs = Math.ceil(Math.min(harmMs - atMs, strand.lastsMs * 2 ** (2 * random.unit() - 1)));
     // A loop takes its time while it is injected.
     const isLoop = strand.fault.kind === 'crash-loop';

@@ -51,7 +51,7 @@ export function drawPermanentFault(request: DrawRequest): RunConfiguration {
 function drawSetbacks(kinds: readonly FaultData[], fromMs: number, toMs: number, random: Random): EntryData[] {
   const some = Array.from({ length: random.between(1, 2) }, () => kinds[random.between(0, kinds.length - 1)]!);
   const entries: EntryData[] = [];
-  for (let atMs = fromMs + random.between(1, LONGEST_REST_MS); atMs < toMs; ) {
+  for (let atMs = fromMs + random.between(1, LONGEST_REST_MS); atMs < toMs;) {
     const lastsMs = Math.round(SETBACK_MS.least * (SETBACK_MS.most / SETBACK_MS.least) ** Math.sqrt(random.unit()));
     entries.push(entryOf(some[random.between(0, some.length - 1)]!, atMs, lastsMs));
     atMs += lastsMs + random.between(1, LONGEST_REST_MS);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { fewestParts } from './delta-debugging.ts';
 
@@ -26,7 +26,7 @@ const culprits = fc.array(fc.uniqueArray(fc.constantFrom(...numbers), { minLengt
 
 test('what is left still shows it, in order, and nothing of it can be left out alone', async () => {
   await fc.assert(
-    fc.asyncProperty(culprits, fc.constantFrom(...numbers), async (sets, antidote) => {
+    fc.property(culprits, fc.constantFrom(...numbers), async (sets, antidote) => {
       const shows = async (parts: readonly number[]) =>
         parts.length === numbers.length ||
         sets.some(
@@ -54,7 +54,7 @@ test('parts that are alike are told apart', async () => {
 
 test('never shows more than its time allows, and returns only what was seen to show it', async () => {
   await fc.assert(
-    fc.asyncProperty(culprits, fc.nat({ max: 20 }), async (sets, allowed) => {
+    fc.property(culprits, fc.nat({ max: 20 }), async (sets, allowed) => {
       let tried = 0;
       const seen = new Set([JSON.stringify(numbers)]);
       const shows = async (parts: readonly number[]) => {

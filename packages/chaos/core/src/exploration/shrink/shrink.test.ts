@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { EntryData, RunConfiguration } from '../../experiment/configuration.ts';
 import { shrink } from './shrink.ts';
@@ -99,7 +99,7 @@ const failsWith =
 
 test('leaves what the failure needs, and nothing else', async () => {
   await fc.assert(
-    fc.asyncProperty(configurations, bugs, async (configuration, bug) => {
+    fc.property(configurations, bugs, async (configuration, bug) => {
       const fails = failsWith(bug);
       fc.pre(await fails(configuration));
       const shrunk = await shrink({ configuration, fails, isOver: () => false });
@@ -116,7 +116,7 @@ test('leaves what the failure needs, and nothing else', async () => {
 
 test('nothing that is one step simpler than the outcome fails, whatever the failure needs', async () => {
   await fc.assert(
-    fc.asyncProperty(configurations, fc.integer(), async (configuration, salt) => {
+    fc.property(configurations, fc.integer(), async (configuration, salt) => {
       // A failure without rhyme or reason: whether a configuration shows it depends on all of it.
       const key = JSON.stringify(configuration);
       const fails = async (run: RunConfiguration) =>
@@ -137,7 +137,7 @@ test('nothing that is one step simpler than the outcome fails, whatever the fail
 
 test('stops when the time is over, with one that was seen to fail', async () => {
   await fc.assert(
-    fc.asyncProperty(configurations, bugs, fc.nat({ max: 30 }), async (configuration, bug, allowed) => {
+    fc.property(configurations, bugs, fc.nat({ max: 30 }), async (configuration, bug, allowed) => {
       fc.pre(await failsWith(bug)(configuration));
       let runs = 0;
       const fails = async (run: RunConfiguration) => {
@@ -155,7 +155,7 @@ test('stops when the time is over, with one that was seen to fail', async () => 
 
 test('never asks for the same run twice', async () => {
   await fc.assert(
-    fc.asyncProperty(configurations, bugs, async (configuration, bug) => {
+    fc.property(configurations, bugs, async (configuration, bug) => {
       fc.pre(await failsWith(bug)(configuration));
       const asked: string[] = [];
       await shrink({

@@ -63,7 +63,7 @@ async function simpler(
   atOnce: number,
 ): Promise<RunConfiguration> {
   let smallest = whole;
-  for (let place = 0; !isOver(); ) {
+  for (let place = 0; !isOver();) {
     const steps = simplerValues(smallest).slice(place, place + atOnce);
     if (steps.length === 0) break;
     const taken = await firstThatShows(steps, shows, isOver, atOnce);

@@ -27,7 +27,7 @@ export async function watchForExits(stage: Stage): Promise<void> {
   const revives = acceptsExits(stage) && cluster.fingerprint === undefined;
   if (!(endsOnExit || revives) || experiment.allowsExits === true) return;
   const exited = new Set<string>();
-  for (let position = 0; !cut.signal.aborted; ) {
+  for (let position = 0; !cut.signal.aborted;) {
     const events = history.soFar().events.slice(position);
     position += events.length;
     for (const { event } of supervisor.unexpectedExits({ events })) exited.add(event.node);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { ClusterNode, Observation } from '../../cluster/cluster.ts';
 import { livenessOf } from './liveness.ts';
@@ -63,11 +63,11 @@ test.each<[string, (node: ClusterNode) => Observation, string]>([
   expect(liveness.summary).toContain(`and could not: ${why}, 3 are needed`);
 });
 
-test('those that are told to be connected all reach each other, and no larger group does', () => {
+test('those that are told to be connected all reach each other, and no larger group does', async () => {
   const links = fc.array(fc.tuple(fc.nat({ max: 5 }), fc.nat({ max: 5 })), { maxLength: 12 });
   const six = Array.from({ length: 6 }, (_, index) => ({ name: `n${index + 1}`, index }));
 
-  fc.assert(
+  await fc.assert(
     fc.property(links, (broken) => {
       const isCut = (one: number, other: number): boolean =>
         broken.some(([a, b]) => (a === one && b === other) || (a === other && b === one));

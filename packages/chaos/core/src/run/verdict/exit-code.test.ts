@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type ChaosVerdict, verdictSchema } from '../../result/result.ts';
 import { exitCodeOf } from './exit-code.ts';
@@ -22,8 +22,8 @@ test('counts what is not runnable as open when strict', () => {
   expect(exitCodeOf({ ...run, verdicts: ['pass', 'not-runnable'], strict: true })).toBe(3);
 });
 
-test('a signal comes first, then residue, whatever the verdicts', () => {
-  fc.assert(
+test('a signal comes first, then residue, whatever the verdicts', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...verdictSchema.options)), fc.boolean(), (verdicts, strict) => {
       expect(exitCodeOf({ verdicts, strict, hasResidue: true, interruption: 'SIGINT' })).toBe(130);
       expect(exitCodeOf({ verdicts, strict, hasResidue: false, interruption: 'SIGTERM' })).toBe(143);

@@ -35,7 +35,7 @@ export async function watchForFailure(stage: Stage, over: AbortSignal): Promise<
   );
   const failing = new Set<Checker>();
   const msSince = (startNs: number): number => (clock.nowNs() - startNs) / 1e6;
-  for (let pauseMs = EVERY_MS; decisive.size > 0; ) {
+  for (let pauseMs = EVERY_MS; decisive.size > 0;) {
     try {
       await clock.sleep(pauseMs, over);
     } catch {

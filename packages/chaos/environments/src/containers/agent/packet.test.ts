@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { packetOf } from '../../namespaces/packet-switch/testing/packets.ts';
 import { ACK, IP_AT, packetIn, RST, turnIntoReset } from './packet.ts';
@@ -27,10 +27,10 @@ test('takes a frame that is cut off anywhere', () => {
   }
 });
 
-test('a segment that is turned into a reset keeps the sum that its checksum protects', () => {
+test('a segment that is turned into a reset keeps the sum that its checksum protects', async () => {
   const sumOf = (bytes: Buffer): number =>
     bytes.reduce((sum, byte, place) => sum + (place % 2 === 0 ? byte << 8 : byte), 0) % 0xffff;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ minLength: 20, maxLength: 60 }), (bytes) => {
       const segment = Buffer.from(bytes);
       turnIntoReset(segment, 0);

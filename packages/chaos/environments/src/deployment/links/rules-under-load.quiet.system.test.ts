@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { type ActiveRules, activeRules } from './active-rules.ts';
 import { type Link, openLink } from './link.ts';
@@ -78,7 +78,7 @@ const pattern = Buffer.from(
 /** What a connection says from this byte on: no two places of it and no two connections sound alike for long. */
 function saying(number: number, from: number, length: number): Buffer {
   const bytes = Buffer.alloc(length);
-  for (let done = 0; done < length; ) {
+  for (let done = 0; done < length;) {
     done += pattern.copy(bytes, done, (number * 7_919 + from + done) % pattern.length);
   }
   return bytes;
@@ -249,12 +249,12 @@ async function finishWhole(all: readonly Talk[]): Promise<void> {
 test('whatever rules that hold come, change and go under load, every byte arrives in order, both ways, and nothing hangs', async () => {
   const actions: Actions = {};
   await fc.assert(
-    fc.asyncProperty(changesOf(holding), async (changes) => {
+    fc.property(changesOf(holding), async (changes) => {
       await disturb(changes, actions);
       await finishWhole(talks);
       await hangUp();
     }),
-    { numRuns: 15, endOnFailure: true, interruptAfterTimeLimit: 60_000 },
+    { numRuns: 15, endOnFailure: true, plugins: [fc.interruptAfterTimeLimit(60_000)] },
   );
   // Each of them did something: without that, nothing is shown.
   const kinds = ['bandwidth', 'cut', 'delay', 'packet-loss', 'slice', 'stall', 'time-out'];
@@ -265,7 +265,7 @@ test('rules that break connections among them lose no byte in the middle, and wh
   const actions: Actions = {};
   let broken = 0;
   await fc.assert(
-    fc.asyncProperty(changesOf(fc.oneof(holding, breaking)), async (changes) => {
+    fc.property(changesOf(fc.oneof(holding, breaking)), async (changes) => {
       await disturb(changes, actions);
       const later = [dial(), dial()];
       for (const { dialler, listener } of talks.slice(0, -2)) {
@@ -285,7 +285,7 @@ test('rules that break connections among them lose no byte in the middle, and wh
       }
       await hangUp();
     }),
-    { numRuns: 15, endOnFailure: true, interruptAfterTimeLimit: 60_000 },
+    { numRuns: 15, endOnFailure: true, plugins: [fc.interruptAfterTimeLimit(60_000)] },
   );
   expect(broken).toBeGreaterThan(10);
   expect(Object.keys(actions).filter((kind) => actions[kind]! > 0)).toEqual(expect.arrayContaining(['limit', 'reset']));

@@ -10,7 +10,7 @@ export class Content {
 
   read(offset = 0, length = this.size): Buffer {
     const bytes = Buffer.allocUnsafe(Math.max(0, Math.min(length, this.size - offset)));
-    for (let at = offset; at < offset + bytes.length; ) {
+    for (let at = offset; at < offset + bytes.length;) {
       at += (this.pages.get(pageOf(at)) ?? ZEROS).copy(bytes, at - offset, at % PAGE);
     }
     return bytes;

@@ -103,7 +103,7 @@ export class Disk {
   write(file: Inode, start: number, data: Buffer): void {
     const step = ++this.step;
     const { content } = file.cached;
-    for (let offset = start; offset < start + data.length; ) {
+    for (let offset = start; offset < start + data.length;) {
       const page = pageOf(offset);
       const part = data.subarray(offset - start, (page + 1) * PAGE - start);
       const bytes = part.equals(ZEROS) ? ZEROS : Buffer.from(part);

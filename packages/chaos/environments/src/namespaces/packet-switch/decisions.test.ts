@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { PacketRule } from './packet-rule.ts';
 import type { PlacedRule } from './rule-on-pair.ts';
@@ -28,8 +28,8 @@ const someRules = fc
   .array(fc.oneof(drawing, holding), { minLength: 1, maxLength: 5 })
   .map((rules) => rules.map((rule, place) => placed(`rule-${place}`, rule)));
 
-test('the same seed decides the same, and another seed does not', () => {
-  fc.assert(
+test('the same seed decides the same, and another seed does not', async () => {
+  await fc.assert(
     fc.property(fc.string(), someRules, (seed, rules) => {
       expect(story(seed, rules, 60)).toEqual(story(seed, rules, 60));
     }),
@@ -38,11 +38,11 @@ test('the same seed decides the same, and another seed does not', () => {
   expect(story('one', half, 100).acted).not.toEqual(story('other', half, 100).acted);
 });
 
-test('a rule taken away leaves the decisions of the others as they were', () => {
+test('a rule taken away leaves the decisions of the others as they were', async () => {
   const several = fc
     .array(drawing, { minLength: 2, maxLength: 5 })
     .map((rules) => rules.map((rule, place) => placed(`rule-${place}`, rule)));
-  fc.assert(
+  await fc.assert(
     fc.property(several, fc.nat(), (rules, which) => {
       const gone = which % rules.length;
       const all = story('seed', rules, 80).acted;
@@ -141,8 +141,8 @@ test('jitter keeps the order, unless the rule says that it may not', () => {
   expect(inOrder(true)).toBe(false);
 });
 
-test('corruption flips exactly one bit, however many rules strike, in the payload of IP where it is told so', () => {
-  fc.assert(
+test('corruption flips exactly one bit, however many rules strike, in the payload of IP where it is told so', async () => {
+  await fc.assert(
     fc.property(
       fc.constantFrom('payload' as const, 'frame' as const),
       fc.string(),

@@ -1,12 +1,12 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { carriesBytes, connectionOf, payloadStart, receiverOf, setVni, vniOf } from './frame.ts';
 import { numbered, packetOf } from './testing/packets.ts';
 import { macAddressOf } from './wire.ts';
 
-test('reads and rewrites the VNI, and nothing else', () => {
+test('reads and rewrites the VNI, and nothing else', async () => {
   const vni = fc.integer({ min: 1, max: 0xff_ffff });
-  fc.assert(
+  await fc.assert(
     fc.property(vni, vni, (one, other) => {
       const packet = packetOf({ from: one, to: other });
       const before = packet.slice();
@@ -19,8 +19,8 @@ test('reads and rewrites the VNI, and nothing else', () => {
   );
 });
 
-test('finds the receiver in the address that its device has', () => {
-  fc.assert(
+test('finds the receiver in the address that its device has', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 0xff_ffff }), (vni) => {
       const packet = packetOf({ from: 1, to: 2 });
       packet.set(
@@ -55,9 +55,9 @@ test('does not take what pads a short frame for bytes', () => {
   expect(carriesBytes(padded)).toBe(false);
 });
 
-test('knows a connection by its two ends, whichever speaks', () => {
+test('knows a connection by its two ends, whichever speaks', async () => {
   const end = fc.record({ vni: fc.integer({ min: 1, max: 250 }), port: fc.integer({ min: 1, max: 65_535 }) });
-  fc.assert(
+  await fc.assert(
     fc.property(end, end, (one, other) => {
       const there = packetOf({ from: one.vni, to: other.vni, ports: [one.port, other.port] });
       const back = packetOf({ from: other.vni, to: one.vni, ports: [other.port, one.port] });
@@ -68,8 +68,8 @@ test('knows a connection by its two ends, whichever speaks', () => {
   expect(connectionOf(packetOf({ from: 1, to: 2, protocol: 'udp' }))).toBe(0);
 });
 
-test('reads no byte beyond any packet', () => {
-  fc.assert(
+test('reads no byte beyond any packet', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 90 }), (packet) => {
       expect(payloadStart(packet)).toBeGreaterThanOrEqual(22);
       carriesBytes(packet);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { rulesIn, settingsIn } from './messages.ts';
 import { checkPacketRule } from './packet-rule.ts';
@@ -69,17 +69,17 @@ test('says in one line what is wrong with anything else', () => {
   }
 });
 
-test('takes no number that is none as a setting of a rule', () => {
+test('takes no number that is none as a setting of a rule', async () => {
   const fields = fc.constantFrom('delayMs', 'jitterMs');
-  fc.assert(
+  await fc.assert(
     fc.property(fields, fc.constantFrom(Number.NaN, Number.POSITIVE_INFINITY, -1, '5', null), (field, value) => {
       expect(() => checkPacketRule({ ...delay, [field]: value })).toThrow(`The rule "delay": ${field} has to be`);
     }),
   );
 });
 
-test('never fails in another way, whatever it hears', () => {
-  fc.assert(
+test('never fails in another way, whatever it hears', async () => {
+  await fc.assert(
     fc.property(fc.constantFrom(settingsIn, rulesIn), fc.jsonValue(), (read, value) => {
       try {
         read(value);

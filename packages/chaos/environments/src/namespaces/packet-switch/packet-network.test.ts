@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { vniOf } from './frame.ts';
 import type { PacketRule } from './packet-rule.ts';
@@ -81,8 +81,8 @@ test('a stall lets handshakes and acknowledgements through, and neither bytes no
   expect(world.pair()).toMatchObject({ packets: 3, sent: 1, lost: 2 });
 });
 
-test('delays add up, and each taken away leaves the other', () => {
-  fc.assert(
+test('delays add up, and each taken away leaves the other', async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 99 }),
       fc.integer({ min: 1, max: 99 }),
@@ -150,13 +150,13 @@ test('the narrower of two bandwidths counts', () => {
   expect(world.arrivals.at(-1)!.atMs).toBeLessThan(1_002);
 });
 
-test('without a rule that loses, no packet is lost; without one that doubles, none comes twice; without one that reorders, all stay in order', () => {
+test('without a rule that loses, no packet is lost; without one that doubles, none comes twice; without one that reorders, all stay in order', async () => {
   const turn = fc.oneof(
     fc.record({ rules: fc.array(holding, { maxLength: 4 }) }),
     fc.record({ packets: fc.integer({ min: 1, max: 20 }) }),
     fc.record({ passMs: fc.nat(60) }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(turn, { maxLength: 40 }), (turns) => {
       const world = virtualNetwork();
       let said = 0;
@@ -187,8 +187,8 @@ test('without a rule that loses, no packet is lost; without one that doubles, no
   );
 });
 
-test('every packet that came is accounted for, whatever the rules', () => {
-  fc.assert(
+test('every packet that came is accounted for, whatever the rules', async () => {
+  await fc.assert(
     fc.property(fc.array(anyRule, { maxLength: 6 }), fc.integer({ min: 1, max: 200 }), (rules, packets) => {
       const world = virtualNetwork();
       world.rules(...rules.map((rule, place) => placed(`rule-${place}`, rule)));

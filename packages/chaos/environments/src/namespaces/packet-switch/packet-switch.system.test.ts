@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import type { PacketRule } from './packet-rule.ts';
 import { PacketSwitchFailed } from './packet-switch.ts';
@@ -179,7 +179,7 @@ describe(lacking === null ? 'real TCP through the packet switch' : `skipped: ${l
     let acted = 0;
     let exchanges = 0;
     await fc.assert(
-      fc.asyncProperty(fc.array(change, { minLength: 50, maxLength: 50 }), async (changes) => {
+      fc.property(fc.array(change, { minLength: 50, maxLength: 50 }), async (changes) => {
         await set();
         let isOver = false;
         const bytes = 150_000;
@@ -209,7 +209,7 @@ describe(lacking === null ? 'real TCP through the packet switch' : `skipped: ${l
           expect(packets + doubled).toBe(lost + overflowed + sent + waitingPackets);
         }
       }),
-      { numRuns: 8, interruptAfterTimeLimit: 60_000 },
+      { numRuns: 8, plugins: [fc.interruptAfterTimeLimit(60_000)] },
     );
     expect(exchanges).toBeGreaterThanOrEqual(8);
     // The rules did something to these bytes: without that, nothing is shown.

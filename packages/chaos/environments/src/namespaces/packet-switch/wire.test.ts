@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { macAddressOf, nodeBatch, switchBatch, underlayBatch, usualWire, wireCommands, wireNodes } from './wire.ts';
 
@@ -53,7 +53,9 @@ test('tells a device where its frames go only once it is in its namespace, and u
   ]);
 });
 
-test('gives no two devices one address', () => {
+test('gives no two devices one address', async () => {
   const vni = fc.integer({ min: 1, max: 0xff_ffff });
-  fc.assert(fc.property(vni, vni, (one, other) => (macAddressOf(one) === macAddressOf(other)) === (one === other)));
+  await fc.assert(
+    fc.property(vni, vni, (one, other) => (macAddressOf(one) === macAddressOf(other)) === (one === other)),
+  );
 });

@@ -53,7 +53,7 @@ export function identified(node: Pick<ClusterNode, 'name'>, meant: AttachedComma
 /** This process, its parent, and so on: to stop one of them would stop whoever has to go on. */
 function ancestors(): readonly number[] {
   const found: number[] = [];
-  for (let pid = process.pid; pid > 1 && !found.includes(pid); ) {
+  for (let pid = process.pid; pid > 1 && !found.includes(pid);) {
     found.push(pid);
     pid = processTable.view(pid)?.parent ?? 0;
   }

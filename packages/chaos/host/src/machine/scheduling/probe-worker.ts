@@ -6,7 +6,7 @@ const { longestMs, everyMs } = workerData as { longestMs: Int32Array; everyMs: n
 
 // A blocking wait costs less than a turn of the event loop, and `terminate` ends it too.
 const neverChanged = new Int32Array(new SharedArrayBuffer(4));
-for (let dueMs = performance.now() + everyMs; ; ) {
+for (let dueMs = performance.now() + everyMs; ;) {
   Atomics.wait(neverChanged, 0, 0, everyMs);
   const now = performance.now();
   const lateMs = Math.floor(now - dueMs);

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { type ChaosTestResults, type ExperimentResult, resultSchema } from '@qflow/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { objectivesOf } from '../../analysis/objectives.ts';
 import { topologyOf } from '../../analysis/topology.ts';
@@ -122,10 +122,10 @@ test.each([
   expect(topologyOf(result).services.map(({ experiments }) => experiments[0]?.verdict)).toEqual(verdicts);
 });
 
-test('no call passes through a service on the map, even with cycles', () => {
+test('no call passes through a service on the map, even with cycles', async () => {
   const names = ['a', 'b', 'c', 'd', 'e'];
   const possible = names.flatMap((from) => names.filter((to) => to !== from).map((to) => ({ from, to })));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.subarray(possible), (calls) => {
       const { slotOf, routeOf } = layoutOf(names, calls);
       const slots = [...names.map(slotOf), ...calls.flatMap((call) => routeOf(call).slice(1, -1))];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Observation } from '../observation.ts';
 import { deal, pausePlanOf } from './pause-plan.ts';
@@ -11,8 +11,8 @@ const pausePlansTo = (places: readonly number[]) =>
 const anyPausePlans = fc.array(fc.nat(29), { maxLength: 60 }).map(pausePlansTo);
 const anyWorkers = fc.integer({ min: 1, max: 5 });
 
-test('each pause plan reaches a worker, and a test with only replays reaches no second one', () => {
-  fc.assert(
+test('each pause plan reaches a worker, and a test with only replays reaches no second one', async () => {
+  await fc.assert(
     fc.property(anyPausePlans, anyWorkers, fc.boolean(), (pausePlans, workers, takesLong) => {
       const shares = deal(pausePlans, workers, takesLong);
 

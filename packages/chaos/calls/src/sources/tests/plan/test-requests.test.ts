@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Statement } from '../../../instruments/trace/statement.ts';
 import { Effects } from '../../../plan/effects.ts';
@@ -83,14 +83,14 @@ test('each path gets one test, and each pair runs once', () => {
   ]);
 });
 
-test('the order of the tests changes no plan', () => {
+test('the order of the tests changes no plan', async () => {
   const orders = fc.shuffledSubarray([...suite], { minLength: suite.length });
 
-  fc.assert(fc.property(orders, (tests) => void expect(workOf(tests)).toEqual(workOf(suite))));
+  await fc.assert(fc.property(orders, (tests) => void expect(workOf(tests)).toEqual(workOf(suite))));
 });
 
-test('the shards together run each job of the whole plan once', () => {
-  fc.assert(
+test('the shards together run each job of the whole plan once', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 2, max: 5 }), (count) => {
       const parts = Array.from({ length: count }, (_, index) => workOf(suite, { part: { index, count } }));
 

@@ -28,7 +28,13 @@ export class RecordingProxy {
   webSockets = 0;
   readonly #upstream: () => Upstream | undefined;
   readonly #stallsMs: typeof STALLS_MS;
-  readonly #server = createServer({ maxHeaderSize: MOST_HEADER_BYTES, requestTimeout: 0, keepAliveTimeout: 0 });
+  readonly #server = createServer({
+    maxHeaderSize: MOST_HEADER_BYTES,
+    requestTimeout: 0,
+    keepAliveTimeout: 0,
+    // Java's client offers HTTP/2 with ordinary requests.
+    shouldUpgradeCallback: ({ headers }) => headers.upgrade !== 'h2c',
+  });
   readonly #sockets = new Set<Duplex>();
   readonly #longPolls = new Set<string>();
   #waiting: Relay[] = [];
@@ -86,16 +92,8 @@ export class RecordingProxy {
   }
 
   #upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
-    const { method, url, headers } = request;
     const upstream = this.#upstream();
-    if (headers.upgrade === 'h2c') {
-      // Java's client offers HTTP/2 with ordinary requests. These are parsed again without the offer.
-      const lines = Object.entries(headers).flatMap(([name, value]) => (name === 'upgrade' ? [] : `${name}: ${value}`));
-      socket.unshift(
-        Buffer.concat([Buffer.from([`${method} ${url} HTTP/1.1`, ...lines, '', ''].join('\r\n'), 'latin1'), head]),
-      );
-      this.#server.emit('connection', socket.setMaxListeners(0));
-    } else if (upstream === undefined) socket.destroy();
+    if (upstream === undefined) socket.destroy();
     else {
       this.webSockets += 1;
       tunnel(upstream, request, socket, head);
@@ -125,7 +123,7 @@ export class RecordingProxy {
     const [firstMs, againMs] = isSafeMethod(method) ? [read, again] : [write, read];
     const forwarded = relay.forward(this.#upstream());
     const sentMs = performance.now();
-    for (let activeMs = sentMs, headMs = sentMs; ; ) {
+    for (let activeMs = sentMs, headMs = sentMs; ;) {
       const response = await Promise.race([forwarded, sleep(POLL_MS)]);
       if (response !== undefined) return response;
       const nowMs = performance.now();

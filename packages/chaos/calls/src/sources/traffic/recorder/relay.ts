@@ -22,8 +22,6 @@ export class Relay {
     const headers = endToEnd(given);
     if (given['transfer-encoding'] !== undefined)
       Object.assign(headers, isWhole ? { 'content-length': `${body.length}` } : { 'transfer-encoding': 'chunked' });
-    // Node.js 20 cannot read this coding, which browsers offer.
-    if (headers['accept-encoding']?.includes('zstd')) headers['accept-encoding'] = 'gzip';
     this.request = { method, url, headers, body: isWhole ? body : Buffer.alloc(0) };
     this.#client = client;
     this.#isWhole = isWhole;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { PacketRule } from '../packet-rule.ts';
 
 const share = fc.double({ min: 0, max: 1, noNaN: true });

@@ -15,7 +15,7 @@ const pattern = Buffer.from(
 
 function expected(from: number, length: number): Buffer {
   const bytes = Buffer.alloc(length);
-  for (let done = 0; done < length; ) {
+  for (let done = 0; done < length;) {
     const start = (from + done) % pattern.length;
     done += pattern.copy(bytes, done, start);
   }
@@ -51,7 +51,7 @@ async function roundTrips(order: Extract<PeerOrder, { order: 'round-trips' }>): 
 async function exchange(order: Extract<PeerOrder, { order: 'exchange' }>): Promise<{ same: number; other: number }> {
   const socket = await dial(order);
   const saying = (async () => {
-    for (let sent = 0; sent < order.bytes; ) {
+    for (let sent = 0; sent < order.bytes;) {
       const chunk = expected(sent, Math.min(16_384, order.bytes - sent));
       sent += chunk.length;
       if (!socket.write(chunk)) {
