@@ -41,6 +41,8 @@ function withDiff(source: string, diff: string): string {
 /** Times differ from run to run, and the page breaks long lines as a terminal does. */
 const comparable = (output: string): string =>
   output
+    // Workers confirm their findings in any order.
+    .replace(/(^Found: .*\n)+/m, (lines) => `${lines.trimEnd().split('\n').sort().join('\n')}\n`)
     .replaceAll(/ in [\d.]+ m?s\b/g, ' in some time')
     .replaceAll(/\s+/g, ' ')
     .trim();

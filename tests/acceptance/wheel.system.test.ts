@@ -47,7 +47,7 @@ describe('the wheel alone', () => {
     const { status, stderr } = run('plain', path(), '--version');
 
     expect(status).toBe(2);
-    expect(stderr).toMatch(/^qflow-chaos needs Node\.js 20\.19, 22 or newer, .*\[nodejs\]"\n$/);
+    expect(stderr).toMatch(/^qflow-chaos needs Node\.js 26 or newer, .*\[nodejs\]"\n$/);
     expect(stderr).toContain(cause);
   });
 

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import configuration, { floors, sourceOf } from '../../.dependency-cruiser.mjs';
 import { placesOf, referencesOf, root, workspaces } from '../workspaces.ts';
 
-const cruiser = join(root, 'node_modules/dependency-cruiser/bin/dependency-cruise.mjs');
+const cruiser = join(root, 'node_modules/dependency-cruiser/bin/dependency-cruiser.mjs');
 
 interface Cruise {
   readonly modules: readonly {

@@ -9,6 +9,7 @@ export {
   pairingSchema,
 } from './baseline/damage.ts';
 export { endpointMatcher, matchFindings } from './baseline/matching.ts';
+export { type EarlierEndpoint, type EarlierRun, type TestedPath, testedPathSchema } from './baseline/tested-path.ts';
 export { nameMatcher } from './baseline/written-names.ts';
 export { messageOf } from './cluster/bounded.ts';
 export type { CallTap, DisconnectOptions, HttpWrite, TapReading, TracedCall, Trap } from './cluster/call-tap.ts';
@@ -230,7 +231,6 @@ export { KnownTraffic } from './result/known-traffic.ts';
 export { argumentsOfRerun, printRerun, type Rerun, type RerunSelection, rerunSchema } from './result/replay.ts';
 export type { Progress, Reporter } from './result/reporter.ts';
 export * from './result/result.ts';
-export { type EarlierEndpoint, type EarlierRun, type TestedPath, testedPathSchema } from './result/tested-path.ts';
 export type { Deployments, Lease } from './run/attempts.ts';
 export { choose } from './run/choose.ts';
 export { armStops } from './run/injection/armed-stop.ts';

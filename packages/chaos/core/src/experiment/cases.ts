@@ -1,10 +1,10 @@
 import type { NodeEvent } from '@qflow/checkers';
 import type { KnownCoverage } from '../baseline/coverage.ts';
 import type { Gated } from '../baseline/matching.ts';
+import type { EarlierRun } from '../baseline/tested-path.ts';
 import type { OfWorker } from '../cluster/environment.ts';
 import type { Capability } from '../cluster/harms/table.ts';
 import type { Healing } from '../cluster/healing.ts';
-import type { EarlierRun } from '../result/tested-path.ts';
 import type { WorkloadRun } from '../workloads/workload-run.ts';
 
 /** The capabilities behind `LinkControl.tap` and `Cluster.firstStart`. */

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { damageSchema, pairingSchema } from '../baseline/damage.ts';
+import { earlierEndpointSchema } from '../baseline/tested-path.ts';
 import { runConfigurationSchema } from '../experiment/configuration.ts';
 import { leftOutSchema } from '../experiment/experiment.ts';
 import { obstacleKinds } from '../experiment/obstacle.ts';
@@ -9,7 +10,6 @@ import { findingSchema } from './finding.ts';
 import { migrateResult } from './migrate.ts';
 import { patternSchema } from './pattern.ts';
 import { rerunSchema } from './replay.ts';
-import { earlierEndpointSchema } from './tested-path.ts';
 
 /** Everything a run found out, as one JSON document: `result.json`. Reports are functions of it and recompute nothing. */
 const json: z.ZodType<unknown> = z.unknown();

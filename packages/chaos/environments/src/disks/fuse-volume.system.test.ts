@@ -48,7 +48,10 @@ describe('a FUSE volume', unless(whyNoFuse()), () => {
       f = new('mapped'); ftruncate(f, 4096); mmap.mmap(f, 4096)[:1] = b'x'
       f = new('msync'); posix_fallocate(f, 0, 4096); m = mmap.mmap(f, 4096); m[:1] = b'x'; m.flush()
       write(new('osync', O_SYNC), page); write(new('directDsync', O_DIRECT | O_DSYNC), page)
-      pwritev(new('rwf'), [page], 0, RWF_DSYNC)
+      # Some builds of Python lack the flags of pwritev.
+      import ctypes; text = ctypes.create_string_buffer(b'x'); RWF_DSYNC = 2
+      vector = (ctypes.c_size_t * 2)(ctypes.addressof(text), 1)
+      assert ctypes.CDLL(None).pwritev2(new('rwf'), vector, 1, ctypes.c_long(0), RWF_DSYNC) == 1
       f = new('fdatasync'); write(f, page); fdatasync(f)
       new('late')`);
 

@@ -1,4 +1,5 @@
 import { type History, isFaultEvent, isPhase } from '@qflow/checkers';
+import type { EarlierEndpoint } from '../../baseline/tested-path.ts';
 import { messageOf } from '../../cluster/bounded.ts';
 import type { HostReading } from '../../cluster/cluster.ts';
 import type { HistoryRecorder } from '../../cluster/recorder.ts';
@@ -25,7 +26,6 @@ import type {
   FaultRecord,
   ResilientBehavior,
 } from '../../result/result.ts';
-import type { EarlierEndpoint } from '../../result/tested-path.ts';
 import type { ChaosTestConfig } from '../../settings/settings.ts';
 import { unlessLapsed } from '../injection/lapse.ts';
 import type { Overload } from '../overload.ts';
