@@ -33,7 +33,7 @@ test.for([
 ] as const)('SIGKILL of the tool while %s leaves no process and no shared memory', options, async ([, sign]) => {
   const project = mkdtempSync(join(tmpdir(), 'killed-application-'));
   writeFileSync(join(project, 'chaos.json'), JSON.stringify({ target }));
-  const env = { ...runSeed, PATH: process.env.PATH, TMPDIR: project, XDG_STATE_HOME: project };
+  const env = { ...runSeed, PATH: process.env.PATH, TMPDIR: project, XDG_STATE_HOME: project, XDG_CACHE_HOME: project };
   const tool = spawn(process.execPath, [bundledCommand, 'run', 'app/db-down', '--config', 'chaos.json', '--verbose'], {
     cwd: project,
     env,

@@ -36,7 +36,7 @@ export async function deploy(request: DeployRequest, options: DeploymentOptions,
     const timeoutsMs = deployed.nodes.map((node) => node.timeoutMs?.() ?? 0);
     return {
       ...cluster,
-      firstStart: firstStartOf(infrastructure, cluster),
+      firstStart: firstStartOf(infrastructure, cluster, deployed.nodes),
       restartsWithinMs: Math.max(startTimeoutMs(request.target), ...timeoutsMs),
     };
   } catch (error) {

@@ -1,10 +1,12 @@
 import type { Cluster, FirstStart } from '@qflow/core';
 import type { Infrastructure } from './infrastructure.ts';
+import type { NodeProcess } from './node-process.ts';
 
 /** Absent where a service runs without the framework, since its data cannot be put back. */
 export function firstStartOf(
   { request, prepared: { firstStart }, slots }: Infrastructure,
   { nodes, processes }: Pick<Cluster, 'nodes' | 'processes'>,
+  deployed: readonly NodeProcess[],
 ): FirstStart | undefined {
   const { services = [] } = request.target;
   if (
@@ -25,6 +27,8 @@ export function firstStartOf(
         if ((await processes.state(node)) !== 'gone') await processes.kill(node);
       }
       await Promise.all(slots.map(({ volume }) => volume.wipe()));
+      // A store keeps its lock file among its data. An application may keep one anywhere.
+      for (const { index } of dependencies) deployed[index]!.onWiped?.();
       await firstStart.initialize(copy);
       for (const node of dependencies) await processes.start(node);
     },

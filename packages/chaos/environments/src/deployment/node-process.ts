@@ -39,6 +39,8 @@ export interface NodeProcess {
   start(runs?: () => void, mayGoOn?: () => boolean): Promise<void>;
   /** Resolves once its latest process has ended and all that it said is written down. */
   exited(): Promise<ProcessExit>;
+  /** Its lock files are gone, so its next start need not wait for the zombies whose pids they named. */
+  onWiped?(): void;
   /** Longest time that its next start may take. */
   timeoutMs?(): number;
 }
@@ -83,13 +85,15 @@ export function nodeProcess(options: NodeProcessOptions): NodeProcess {
   let exit: ProcessExit | undefined;
   let link: Listening['link'] | undefined;
   let lastEndpoint: string | null = null;
+  let isWiped = false;
 
   async function start(runs: () => void = () => undefined, mayGoOn?: () => boolean): Promise<void> {
     if (state() !== 'gone') {
       throw new NodeIsUp(node, state());
     }
     await ended;
-    await latest?.released();
+    if (!isWiped) await latest?.released();
+    isWiped = false;
     const output = logs.follow(node.name);
     const address = addressIn(specification);
     const command = await commandOf(options);
@@ -188,6 +192,9 @@ export function nodeProcess(options: NodeProcessOptions): NodeProcess {
     endpoint: () => (exit === undefined ? lastEndpoint : null),
     lastEndpoint: () => lastEndpoint,
     start,
+    onWiped() {
+      isWiped = true;
+    },
     timeoutMs,
     exited: () => ended ?? Promise.resolve({ exitCode: null, signal: null }),
   };

@@ -4,16 +4,6 @@ import { join } from 'node:path';
 /** The content of a directory by relative path, parents first. A folder has no content. In memory, so that a killed run leaves none. */
 export type Snapshot = readonly { readonly path: string; readonly mode: number; readonly content: Buffer | null }[];
 
-const snapshots = new Map<string, Snapshot>();
-
-/** Runs `fill` once for each program, and copies its result from then on: it takes seconds, and every experiment needs a new database. */
-export async function fillOnce(program: string, directory: string, fill: () => Promise<void>): Promise<void> {
-  const snapshot = snapshots.get(program);
-  if (snapshot !== undefined) return restoreSnapshot(snapshot, directory);
-  await fill();
-  snapshots.set(program, takeSnapshot(directory));
-}
-
 /** @throws RangeError for more than `mostBytes`, and for anything but files and folders */
 export function takeSnapshot(directory: string, mostBytes = Number.POSITIVE_INFINITY): Snapshot {
   let bytes = 0;

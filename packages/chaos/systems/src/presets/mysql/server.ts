@@ -2,9 +2,9 @@ import { mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { ServerSettings } from '../../database/settings.ts';
 import { isProgram, type NeededProgram } from '../../system/program.ts';
+import { fillOnce } from '../initial-data.ts';
 import { firstInstalled, homebrew } from '../installed.ts';
 import { type Command, listeningHostOf, type ServerImage } from '../preset.ts';
-import { fillOnce } from '../snapshot.ts';
 import { bootstrapWithZones, initializeWithZones } from './time-zones.ts';
 
 const usual = [
@@ -85,16 +85,22 @@ function installCommands(data: string, image?: ServerImage): readonly Command[] 
   ];
 }
 
+const recipe = () => [initFile, installCommands('').map((command) => command.arguments)];
+
 export const initialize = (
   data: string,
   run: (command: Command) => Promise<void>,
   image?: ServerImage,
 ): Promise<void> =>
-  fillOnce(image ? `${image.server} of ${image.name}` : server(), data, async () => {
-    mkdirSync(join(data, 'tmp'));
-    writeFileSync(join(data, 'init.sql'), initFile);
-    for (const command of installCommands(data, image)) await run(command);
-  });
+  fillOnce(
+    image ? { program: `${image.server} of ${image.name}` } : { program: server(), recipe: recipe() },
+    data,
+    async () => {
+      mkdirSync(join(data, 'tmp'));
+      writeFileSync(join(data, 'init.sql'), initFile);
+      for (const command of installCommands(data, image)) await run(command);
+    },
+  );
 
 export const serverCommand = (data: string, port: number, settings: ServerSettings, image?: ServerImage): Command =>
   commandOf(server(image), data, {

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import type { ServerSettings } from '../../database/settings.ts';
 import type { NeededProgram } from '../../system/program.ts';
 import { reclaim, withoutRoot } from '../../system/without-root.ts';
+import { fillOnce } from '../initial-data.ts';
 import { folderWith, homebrew } from '../installed.ts';
 import type { Command, ServerImage } from '../preset.ts';
-import { fillOnce } from '../snapshot.ts';
 
 const usual = [
   '/usr/lib/postgresql/*/bin',
@@ -51,6 +51,9 @@ const inClosestLocale = `"$@" --locale=en_US.UTF-8 2>/dev/null ||
   "$@" --locale=C.UTF-8 2>/dev/null ||
   exec "$@"`;
 
+/** With --env namespaces, callers have addresses of their own. */
+const trustAll = 'host all all all trust\nhost replication all all trust\n';
+
 const fixed = {
   // The path of a socket has at most 107 bytes.
   unix_socket_directories: '',
@@ -64,13 +67,17 @@ export async function initialize(
   run: (initdb: Command) => Promise<void>,
   image?: ServerImage,
 ): Promise<void> {
-  await fillOnce(image ? `initdb of ${image.name}` : pathOf('initdb'), data, async () => {
-    const words = ['-c', inClosestLocale, 'initdb', nameOf('initdb', image), ...initdbOptions];
-    await run(programOf('/bin/sh', words, data, image));
-    // With --env namespaces, callers have addresses of their own.
-    appendFileSync(join(data, 'pg_hba.conf'), 'host all all all trust\nhost replication all all trust\n');
-    reclaim(data);
-  });
+  const recipe = [inClosestLocale, initdbOptions, trustAll];
+  await fillOnce(
+    image ? { program: `initdb of ${image.name}` } : { program: pathOf('initdb'), recipe },
+    data,
+    async () => {
+      const words = ['-c', inClosestLocale, 'initdb', nameOf('initdb', image), ...initdbOptions];
+      await run(programOf('/bin/sh', words, data, image));
+      appendFileSync(join(data, 'pg_hba.conf'), trustAll);
+      reclaim(data);
+    },
+  );
 }
 
 /** A former primary is replaced by a copy of the new one. The signal file comes last, so a copy that was cut short starts over. */
