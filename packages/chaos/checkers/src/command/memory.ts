@@ -8,11 +8,10 @@ const FULL = 0.85;
 /** In use beyond this, what comes next may not fit: Node.js would end the whole program then. */
 const SHORT = 0.7;
 
-/** Bytes of the limit that only objects fresh from the press may take. */
-const YOUNG = 48 * 2 ** 20;
-
 /** Tells whether the heap is nearly used up, so that a check can stop before the program is ended. */
 export function memoryWatch(): () => boolean {
+  const limit = oldSpaceLimit();
+  const share = (): number => getHeapStatistics().used_heap_size / limit;
   let lookedMs = performance.now();
   let isShort = false;
   return () => {
@@ -27,9 +26,14 @@ export function memoryWatch(): () => boolean {
   };
 }
 
-function share(): number {
-  const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
-  return used / (limit - YOUNG);
+/**
+ * The bytes that lasting objects may take. V8 tells only their sum with the young generation, whose size differs between versions.
+ * That is at most a twentieth of a default heap, but can be most of one that the user has made small.
+ */
+function oldSpaceLimit(): number {
+  const flags = [process.env.NODE_OPTIONS, ...process.execArgv].join(' ');
+  const askedMb = Number([...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1]);
+  return askedMb > 0 ? askedMb * 2 ** 20 : getHeapStatistics().heap_size_limit * 0.95;
 }
 
 function collect(): void {
