@@ -25,7 +25,8 @@ image() {
   mkdir -m 1777 "$work"/root/{tmp,data}
   cp "$debian/bin/busybox" "$work/root/bin/"
   for applet in $("$debian/bin/busybox" --list | grep -vx busybox); do ln -s busybox "$work/root/bin/$applet"; done
-  cp /etc/protocols "$work/root/etc/"
+  # Libraries keep their paths, and the loader finds those outside its usual folders only through its cache.
+  cp /etc/protocols /etc/ld.so.cache "$work/root/etc/"
   echo 'root:x:0:0::/:/bin/sh' >"$work/root/etc/passwd"
   echo 'root:x:0:' >"$work/root/etc/group"
   for program; do
