@@ -8,6 +8,10 @@ type Command = readonly [program: string, ...words: string[]];
 
 const pip = ['.venv/bin/pip', '--quiet', '--disable-pip-version-check'] as const;
 
+/** The pinned releases need modules that later Pythons have dropped, such as `cgi`. All applications share this folder. */
+const PYTHON = '../python-3.11';
+const conda = ['micromamba', 'create', '--quiet', '--yes', '--override-channels', '--channel', 'conda-forge'] as const;
+
 /** The commands that install each file of pins, in order. */
 const installers: Readonly<Record<string, readonly Command[]>> = {
   // The date pins the indirect dependencies, in place of thousands of lines of lock files.
@@ -15,7 +19,7 @@ const installers: Readonly<Record<string, readonly Command[]>> = {
     ['npm', 'install', '--before=2026-12-15', '--omit=optional', '--ignore-scripts', '--no-audit', '--loglevel=error'],
   ],
   'requirements.txt': [
-    ['python3', '-m', 'venv', '.venv'],
+    [`${PYTHON}/bin/python`, '-m', 'venv', '.venv'],
     [...pip, 'install', '--no-deps', '--requirement', 'requirements.txt'],
   ],
   'sources.txt': [[...pip, 'download', '--no-deps', '--requirement', 'sources.txt']],
@@ -43,6 +47,8 @@ export function install(source: string, pin?: string): string {
 
   const run = ([program, ...words]: Command) =>
     execFileSync(program, words, { cwd, stdio: 'inherit', timeout: 900_000 });
+  if (existsSync(join(source, 'requirements.txt')) && !existsSync(join(cwd, PYTHON, 'bin/python')))
+    run([...conda, '--prefix', join(cwd, PYTHON), 'python=3.11']);
   for (const command of steps.flatMap(({ commands }) => commands)) run(command);
   for (const archive of readdirSync(cwd).filter((file) => file.endsWith('.tar.gz'))) run(['tar', '-xf', archive]);
   writeFileSync(installed, '');
