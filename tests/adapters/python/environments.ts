@@ -9,7 +9,8 @@ import type { Project } from '../project.ts';
 const interpreters = {
   quick: [],
   outside: [],
-  'set-ups': [],
+  // ddtrace has no build for Python 3.15 yet.
+  'set-ups': ['python=3.14', 'pip'],
   // The client library of MySQL 9 cannot log in to MariaDB.
   oldest: ['python=3.10', 'pip', 'mysqlclient=2.2.4', 'mysql-libs=8'],
   newest: ['python=3.15', 'pip'],
