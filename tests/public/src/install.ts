@@ -47,8 +47,11 @@ export function install(source: string, pin?: string): string {
 
   const run = ([program, ...words]: Command) =>
     execFileSync(program, words, { cwd, stdio: 'inherit', timeout: 900_000 });
-  if (existsSync(join(source, 'requirements.txt')) && !existsSync(join(cwd, PYTHON, 'bin/python')))
-    run([...conda, '--prefix', join(cwd, PYTHON), 'python=3.11']);
+  const python = join(cwd, PYTHON);
+  if (existsSync(join(source, 'requirements.txt')) && !existsSync(join(python, 'installed'))) {
+    run([...conda, '--prefix', python, 'python=3.11']);
+    writeFileSync(join(python, 'installed'), '');
+  }
   for (const command of steps.flatMap(({ commands }) => commands)) run(command);
   for (const archive of readdirSync(cwd).filter((file) => file.endsWith('.tar.gz'))) run(['tar', '-xf', archive]);
   writeFileSync(installed, '');
