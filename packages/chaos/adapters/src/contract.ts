@@ -135,8 +135,13 @@ export const HEADERS = {
   lateError: 'x-qflow-late-error',
   /** On a request to a fork: the last exception in the project's code is sent as `error`, even if that code catches it. */
   trace: 'x-qflow-trace',
-  /** On a request to a pause with `tellsIdle`: it gets 200 where no thread, task or process of the application has work left. */
+  /**
+   * On a response of a pause with `tellsIdle`: no thread, task or process of the application has work left.
+   * A request with this header only asks for that, and gets 200 where it holds.
+   */
   idle: 'x-qflow-idle',
+  /** A request to a fork with this header gets 200 and a text that stands for the exception handlers around its open calls, or 409. */
+  handlers: 'x-qflow-handlers',
   /** On a request to a pause with `hasDjango`: it runs as another active user. 0 is the newest. Where there is none, the user stays. */
   user: 'x-qflow-user',
   /** On the call of a task: the id of its message, which each delivery of that message has. */

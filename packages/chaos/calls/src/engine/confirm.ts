@@ -5,14 +5,14 @@ import { occurrenceOf } from '../findings/findings.ts';
 import { idOf } from '../findings/identity.ts';
 import type { Occurrence } from '../findings/occurrence.ts';
 import { isFailure } from '../findings/policy.ts';
-import type { Instruments } from '../instruments/harness/instruments.ts';
+import { type Instruments, logDelayMsOf } from '../instruments/harness/instruments.ts';
 import type { Sampler } from '../instruments/harness/sampler.ts';
 import { WAITS } from '../instruments/trace/waits.ts';
 import type { Verifier } from '../kinds/attempts/verifier.ts';
 
 export type Timed = Attempt & { readonly time: number; readonly durationMs: number };
 
-type Given = Pick<Instruments, 'run' | 'waits'> & { readonly sampler: Pick<Sampler, 'masks'> };
+type Given = Pick<Instruments, 'run' | 'waits' | 'sandbox'> & { readonly sampler: Pick<Sampler, 'masks'> };
 type Opened = Case & Pick<Occurrence, 'point'> & { readonly isOptional?: boolean };
 
 /** Null: no try has met its call. An optional case gets one further try. */
@@ -28,18 +28,22 @@ async function reached({ run: { cluster }, waits }: Given, one: Opened): Promise
 
 /**
  * Under a baseline file, the first attempt hardly waits for repairs. It counts only where the file covers all its violations, since only
- * an attempt shows which finding a case has.
+ * an attempt shows which finding a case has. Forks have few references, so a long wait also gives way to more of those: a missing mask
+ * looks like a stale read.
  */
 export async function firstAttempt(
   context: Given & { readonly verifier?: Pick<Verifier, 'briefly'> },
   one: Opened,
   isCovered: (attempt: Attempt) => boolean,
 ): Promise<Timed | null> {
-  if (context.run.baseline?.isUpdated !== false || context.verifier === undefined) return reached(context, one);
-  const { result, wasCutShort } = await context.verifier.briefly(() => reached(context, one));
-  return !wasCutShort || (result !== null && result.violations.length > 0 && isCovered(result))
-    ? result
-    : reached(context, one);
+  const { run, verifier, sandbox } = context;
+  const hasBaseline = run.baseline?.isUpdated === false;
+  if (verifier === undefined || !(hasBaseline || sandbox?.forks)) return reached(context, one);
+  const leastMs = hasBaseline ? 0 : WAITS.repair.leastMs;
+  const { result, wasCutShort } = await verifier.briefly(() => reached(context, one), leastMs);
+  if (!wasCutShort || (result !== null && result.violations.length > 0 && isCovered(result))) return result;
+  if (sandbox?.forks) await one.relearn?.(true);
+  return reached(context, one);
 }
 
 /**
@@ -65,10 +69,10 @@ async function repeated(context: Given, one: Opened, first: Timed): Promise<Time
   const { masks } = context.sampler;
   const { clock } = context.run.cluster;
   const { version } = masks;
-  if (first.violations.some((violation) => violation.mismatch !== undefined || isFailure(violation)))
-    await one.relearn?.();
+  const hasMismatch = first.violations.some(({ mismatch }) => mismatch !== undefined);
+  if (hasMismatch || first.violations.some(isFailure)) await one.relearn?.(hasMismatch);
   const sinceMs = (clock.nowNs() - first.time) / 1e6 - first.durationMs;
-  if (sinceMs < WAITS.log.ms) await context.waits.sleep('log', WAITS.log.ms - sinceMs);
+  if (sinceMs < logDelayMsOf(context)) await context.waits.sleep('log', logDelayMsOf(context) - sinceMs);
   const isExplained = ({ mismatch }: Violation): boolean => mismatch !== undefined && masks.version > version;
   const idsIn = (attempt: Timed) =>
     attempt.violations

@@ -6,10 +6,9 @@ import { Findings, occurrenceOf } from '../findings/findings.ts';
 import { pairingOf } from '../findings/occurrence.ts';
 import { isFailure } from '../findings/policy.ts';
 import { NO_TIME } from '../instruments/harness/case-log.ts';
-import type { Instruments } from '../instruments/harness/instruments.ts';
+import { type Instruments, logDelayMsOf } from '../instruments/harness/instruments.ts';
 import { Unanswered } from '../instruments/harness/outside-calls.ts';
 import type { Sampling } from '../instruments/harness/sampler.ts';
-import { WAITS } from '../instruments/trace/waits.ts';
 import type { Context } from '../kinds/attempts/context.ts';
 import type { Candidate } from '../kinds/kind.ts';
 import { untestedReasonOf } from '../plan/model/untested.ts';
@@ -37,10 +36,13 @@ export class CaseRunner {
   readonly ledger: Ledger;
   readonly #instruments: Instruments;
   readonly #coverage: Coverage | undefined;
-  readonly #source: Pick<Source, 'deadline'>;
+  readonly #source: Partial<Pick<Source, 'deadline' | 'budget'>>;
   #findings: Findings | undefined;
 
-  constructor(instruments: Instruments, source: Pick<Source, 'coverage' | 'deadline' | 'ledger'> = {}) {
+  constructor(
+    instruments: Instruments,
+    source: Partial<Pick<Source, 'coverage' | 'deadline' | 'ledger' | 'budget'>> = {},
+  ) {
     this.ledger = source.ledger ?? new Ledger();
     this.#instruments = instruments;
     this.#coverage = source.coverage;
@@ -82,6 +84,10 @@ export class CaseRunner {
         if (!this.#coverage) log.leaveOut(restOf(ranked, place), why);
         break;
       }
+      if (await this.#isEquivalent(one)) {
+        log.record(caseEvents.equivalent, { id: one.result.id });
+        continue;
+      }
       if (!this.#coverage) run.onCase(one.result.name, place + 1, most);
       const attempt = async () => findings.screen(one, await outside.during(one.attempt));
       const isRed = await this.measured('case', () => this.#runOne(context, { ...one, attempt }, findings)).catch(
@@ -94,6 +100,13 @@ export class CaseRunner {
     return isInTime;
   }
 
+  /** Written operations have few cases, and get all that their plan has. */
+  async #isEquivalent(one: Selected & Case): Promise<boolean> {
+    const { selection } = this.#instruments.run;
+    const isAsked = selection === 'all' || typeof selection === 'object' || one.spec.isAlways;
+    return !isAsked && this.#source.budget?.isBrief === true && (await one.isEquivalent?.()) === true;
+  }
+
   /** Resolves with whether it fails the run. */
   async #runOne(context: Given, one: Selected & Case, findings: Findings): Promise<boolean> {
     const occurrencesIn = (attempt: Attempt) =>
@@ -102,7 +115,8 @@ export class CaseRunner {
       occurrencesIn(attempt).every((own) => findings.isInBaseline(own)),
     );
     const unseen = first === null ? [] : occurrencesIn(first).filter((own) => !findings.has(own));
-    const isNew = first !== null && !unseen.every((own) => findings.isInBaseline(own));
+    const isNew =
+      first !== null && !unseen.every((own) => findings.isInBaseline(own) || findings.hasConfirmedCause(own));
     const counted = isNew ? await confirmed(context, one, first) : first;
     if (first === null || counted === null) {
       this.#end(one, { ...one.result, outcome: 'not-reached' });
@@ -115,7 +129,7 @@ export class CaseRunner {
     const outcome = counted.violations.some(isFailure) ? 'failed' : occurrences.length > 0 ? 'warned' : 'held';
     const durationMs = Math.round(first.durationMs);
     this.#end(one, { ...one.result, outcome: counted.isSkipped ? 'skipped' : outcome, durationMs });
-    if (unseen.length > 0) await context.waits.sleep('log', WAITS.log.ms);
+    if (unseen.length > 0) await context.waits.sleep('log', logDelayMsOf(context));
     return areNew.includes(true);
   }
 

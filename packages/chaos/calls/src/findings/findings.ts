@@ -4,8 +4,7 @@ import type { Attempt } from '../cases/case.ts';
 import { condensed } from '../cases/steps.ts';
 import { causeOf, type Violation } from '../cases/violation.ts';
 import { type Entry, isRecordedWrite } from '../instruments/harness/entry.ts';
-import type { Instruments } from '../instruments/harness/instruments.ts';
-import { WAITS } from '../instruments/trace/waits.ts';
+import { type Instruments, logDelayMsOf } from '../instruments/harness/instruments.ts';
 import { groupOf } from './cause.ts';
 import type { RecordedFinding } from './checks.ts';
 import { damageOf } from './damage.ts';
@@ -24,7 +23,7 @@ import { differencesIn } from './wording.ts';
 // The rule of that violation, in `rules/`, names the traits that make its id, so all three become one finding. `policy.ts` decides whether
 // it fails the run, `damage.ts` describes it for the baseline file, and `locator.ts` finds its source line.
 
-type Context = Pick<Instruments, 'run' | 'application' | 'log' | 'waits'>;
+type Context = Pick<Instruments, 'run' | 'application' | 'log' | 'waits' | 'sandbox'>;
 
 const ONLY_IN_TESTS = 'only tests run it inside the request, as with a job that production gives to a queue';
 
@@ -83,6 +82,16 @@ export class Findings {
   has(occurrence: Occurrence): boolean {
     const known = this.#all.get(idOf(occurrence))?.finding;
     return known !== undefined && lackingDamage(damageOf(occurrence), known.damage!).length === 0;
+  }
+
+  /** Whether it is a note that fails no run, and the report would show it with one that has been confirmed. */
+  hasConfirmedCause(occurrence: Occurrence): boolean {
+    const meaning = { ...diagnose(occurrence), ...forGate(occurrence) };
+    const { baseline, statusOf } = this.#context.run;
+    const status = statusOf?.({ ...meaning, id: idOf(occurrence) }) ?? 'warning';
+    if (!meaning.onlyWarns || status === 'new' || baseline?.isUpdated) return false;
+    const group = groupOf(occurrence, meaning);
+    return group !== undefined && [...this.#all.values()].some(({ finding }) => finding.group === group);
   }
 
   /** Whether an unexpired entry covers it. An update of the file has to confirm all that it writes. */
@@ -202,7 +211,7 @@ export class Findings {
       ...(statuses && hasResponses && { outcomes: outcomesOf(statuses, shown.comparedWith) }),
       check: ruleOf(violation).check,
       time,
-      until: this.#context.run.cluster.clock.nowNs() + WAITS.log.ms * 1e6,
+      until: this.#context.run.cluster.clock.nowNs() + logDelayMsOf(this.#context) * 1e6,
       ...(shown.rule === 'crash' && { exit: shown.exit }),
     };
   }

@@ -7,9 +7,8 @@ import { Sources } from '../instruments/code/sources.ts';
 import { type Stack, stacksIn } from '../instruments/code/stacks.ts';
 import { injectedAmong, stacksFileOf, watchStacks } from '../instruments/code/stacks-file.ts';
 import { frameOfComment } from '../instruments/code/tags.ts';
-import type { Instruments } from '../instruments/harness/instruments.ts';
+import { type Instruments, logDelayMsOf } from '../instruments/harness/instruments.ts';
 import { type Call, hasData, isSame, keyOf } from '../instruments/trace/call.ts';
-import { WAITS } from '../instruments/trace/waits.ts';
 import { decisiveCalls } from './decisive-calls.ts';
 import { isRace, type Occurrence, requestIn } from './occurrence.ts';
 import { writesAny, wrongRowsIn } from './wrong-rows.ts';
@@ -18,7 +17,7 @@ const MOST_CALLERS = 4;
 /** So many distinct statements show which frames they all pass through. */
 const COMPARED_CALLS = 3;
 
-type Context = Pick<Instruments, 'run' | 'application' | 'waits'>;
+type Context = Pick<Instruments, 'run' | 'application' | 'waits' | 'sandbox'>;
 
 /** The part of their knowledge that all workers share. */
 export interface Located {
@@ -158,7 +157,7 @@ export class Locator {
       const fromNs = cluster.clock.nowNs();
       if (!(await send())) return;
       const mayHaveEarlierLines = fromNs < this.#loggedAtNs;
-      this.#loggedAtNs = cluster.clock.nowNs() + WAITS.log.ms * 1e6;
+      this.#loggedAtNs = cluster.clock.nowNs() + logDelayMsOf(this.#context) * 1e6;
       let isOfTest = false;
       const hasStack = async (): Promise<boolean> => {
         const failed = injectedAmong(await stacks.read(), call.protocol);

@@ -94,6 +94,8 @@ export type CaseFinding = Omit<Gated, 'id'> & {
 /** The names of events in the history. A case stands twice: as `skipped` when it is planned, and then with its outcome. */
 export const caseEvents = {
   case: 'case',
+  /** Takes a planned case back, since one that has run stands for it. */
+  equivalent: 'case-equivalent',
   finding: 'case-finding',
   leftOut: 'case-left-out',
   /** Some cases were not even planned. */
@@ -108,9 +110,12 @@ export const valuesOfEvents = <Value>({ events }: History, name: string): readon
   events.flatMap((one) => (isNodeEvent(one) && one.event === name ? [one.value as Value] : []));
 
 /** In the order of their calls. */
-export const casesIn = (history: History): CaseResult[] => [
-  ...new Map(valuesOfEvents<CaseResult>(history, caseEvents.case).map((one) => [one.id, one])).values(),
-];
+export function casesIn(history: History): CaseResult[] {
+  const cases = new Map(valuesOfEvents<CaseResult>(history, caseEvents.case).map((one) => [one.id, one]));
+  for (const { id } of valuesOfEvents<Pick<CaseResult, 'id'>>(history, caseEvents.equivalent))
+    if (cases.get(id)?.outcome === 'skipped') cases.delete(id);
+  return [...cases.values()];
+}
 
 export const wasInjected = ({ outcome }: CaseResult): boolean => outcome !== 'skipped' && outcome !== 'not-reached';
 

@@ -43,7 +43,7 @@ export function deployedCluster(infrastructure: Infrastructure, deployed: Deploy
     ...controls,
     client,
     logs: deployed.logs,
-    appendError: ({ name }, text) => infrastructure.logs.open(name).err.append(text),
+    appendError: deployed.appendError,
     flush: async () => infrastructure.logs.flush(),
     egress: egressControl(nodes, infrastructure.isolation),
     openSandbox: (wanted) => infrastructure.isolation.openSandbox(wanted, directory),

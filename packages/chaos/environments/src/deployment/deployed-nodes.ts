@@ -20,6 +20,8 @@ export interface DeployedNodes {
   /** The faults that nodes inject into themselves. */
   readonly told: SelfHarm;
   logs(node: ClusterNode, sinceNs?: number): Promise<readonly LogLine[]>;
+  /** The text counts as written now. */
+  appendError(node: ClusterNode, text: string): void;
   /** Calls the listener at each exit, after which the node's pid and ports may be another program's. */
   onExit(listener: (node: string) => void): void;
 }
@@ -90,6 +92,10 @@ export function deployedNodes(infrastructure: Infrastructure): DeployedNodes {
     extension,
     told,
     onExit: (listener) => exitListeners.push(listener),
+    appendError({ name, index }, text) {
+      logs.open(name).err.append(text);
+      for (const { poll } of outputs[index]!) poll();
+    },
     async logs({ index }, sinceNs) {
       const [out = [], err = []] = await Promise.all(outputs[index]!.map((output) => output.lines(sinceNs)));
       return [...out, ...err.map((line) => ({ ...line, isStderr: true }))].sort(

@@ -17,16 +17,23 @@ def has_other_threads() -> bool:
     return any(thread not in known and not _works_for_a_task(thread) for thread in threading.enumerate())
 
 
+def has_greenlets() -> bool:
+    return any(name in sys.modules for name in _WITH_GREENLETS)
+
+
 def is_idle() -> bool:
-    """Called in a thread of its own, beside the one that accepts requests."""
-    if any(name in sys.modules for name in _WITH_GREENLETS) or _has_children():
+    """Called in the thread of a request, beside the one that accepts requests."""
+    if has_greenlets() or _has_children():
         return False
     loop = sys.modules.get(f"{__package__}.asyncio")
     has_loop = loop is not None and loop.is_revived()
-    if loop is not None and has_loop and loop.has_work():
-        return False
     helpers = sum(map(_works_for_a_task, threading.enumerate()))
-    return originals.count_threads() <= 2 + has_loop + helpers
+    if originals.count_threads() > 2 + has_loop + helpers:
+        return False
+    if loop is None or not has_loop:
+        return True
+    # A task may start a thread just before it ends.
+    return not loop.has_work() and originals.count_threads() <= 3 + helpers
 
 
 def _works_for_a_task(thread: threading.Thread) -> bool:

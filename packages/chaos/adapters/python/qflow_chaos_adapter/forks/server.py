@@ -7,7 +7,7 @@ from json import dumps
 from ..hooks.originals import start_new_thread
 from ..tool import serving
 from ..tool.serving import Request, Response, Sender, Served
-from . import descriptors, exceptions, http, idle
+from . import descriptors, exceptions, handlers, http, idle
 
 SenderOf = Callable[[str], Sender]
 
@@ -33,6 +33,10 @@ def _handle(link: socket, sender_of: SenderOf) -> None:
     if "x-qflow-idle" in request.headers:
         http.respond(link, Response(200 if idle.is_idle() else 409, [], b""))
         return
+    if "x-qflow-handlers" in request.headers:
+        described = handlers.describe()
+        http.respond(link, Response(200, [], described.encode()) if described else Response(409, [], b""))
+        return
     served = Served()
     serving.current.set(served)
     if request.headers.pop("x-qflow-trace", None):
@@ -47,6 +51,8 @@ def _handle(link: socket, sender_of: SenderOf) -> None:
     exceptions.report_last()
     if served.route is not None:
         headers.append(("x-qflow-route", quote(dumps(served.route))))
+    if idle.is_idle():
+        headers.append(("x-qflow-idle", "1"))
     has_body = request.method != "HEAD" and status not in (204, 304)
     http.respond(link, Response(status, headers, body if has_body else b""))
 

@@ -30,9 +30,10 @@ export async function sendRecorded(instruments: Instruments, request: HttpReques
 }
 
 /** The second lane goes to the second server, where there is one. */
-async function sendOnce({ run, application, requester }: Instruments, request: HttpRequest, lane = 0) {
+async function sendOnce({ run, application, requester, sandbox }: Instruments, request: HttpRequest, lane = 0) {
   const { servers, timeoutMs } = requester;
-  const response = await replay(run, application, servers[lane % servers.length]!, request, timeoutMs);
+  const send = () => replay(run, application, servers[lane % servers.length]!, request, timeoutMs);
+  const response = await (sandbox?.during(send) ?? send());
   if (typeof response === 'string')
     return { body: null, response: undefined, ...httpStatus(0, response === 'timeout') };
   // A page has tokens, relative times and the order of rewound rows in it, so only its status counts.

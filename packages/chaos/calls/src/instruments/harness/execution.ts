@@ -26,10 +26,10 @@ export class Execution {
   readonly words: Words;
   /** The latest to each entry. */
   readonly replies: (Reply | undefined)[] = [];
+  readonly hasReads: () => boolean;
   readonly #instruments: Instruments;
   readonly #scenario: Scenario;
   readonly #state: State;
-  readonly #hasReads: () => boolean;
   readonly #missed: ReturnType<OutsideCalls['begin']>;
   #names: Names;
 
@@ -55,7 +55,7 @@ export class Execution {
     this.#instruments = instruments;
     this.#scenario = scenario;
     this.#state = state;
-    this.#hasReads = hasReads;
+    this.hasReads = hasReads;
     this.#missed = missed;
   }
 
@@ -69,7 +69,7 @@ export class Execution {
   /** Another run, once the stores are as they were before this one. */
   again(): Promise<Execution> {
     const state = this.#state.again?.() ?? this.#state;
-    return new Execution(this.#instruments, this.#scenario, state, this.#hasReads).fromNow();
+    return new Execution(this.#instruments, this.#scenario, state, this.hasReads).fromNow();
   }
 
   /** The latest reply to an entry that this run has sent. */
@@ -148,7 +148,7 @@ export class Execution {
 
   async #read(): Promise<readonly Fact[]> {
     const { requester, recorder } = this.#instruments;
-    if (!this.#hasReads()) return [];
+    if (!this.hasReads()) return [];
     const facts: Fact[] = [];
     for (const { name, isCount, invoke } of [...(this.#state.reads?.() ?? []), ...readsOf(this.#scenario).sent]) {
       const from = recorder.trace.length;

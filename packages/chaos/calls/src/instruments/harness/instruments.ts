@@ -1,9 +1,10 @@
 import { type CaseRun, caseEvents } from '@qflow/core';
 import type { Application } from '@qflow/systems';
+import type { HttpResponse } from '../http/message.ts';
 import { type OpenStore, Stores } from '../state/stores.ts';
-import { Recorder } from '../trace/recorder.ts';
+import { type PausedTest, Recorder } from '../trace/recorder.ts';
 import { unscheduledIn } from '../trace/unscheduled.ts';
-import { Waits } from '../trace/waits.ts';
+import { WAITS, Waits } from '../trace/waits.ts';
 import { CaseLog } from './case-log.ts';
 import { Commands } from './commands.ts';
 import { Deferral } from './deferral.ts';
@@ -24,14 +25,20 @@ import { Requester } from './requester.ts';
 export type Instruments = ReturnType<typeof instrumentsOf>;
 
 /** A server that lives in a test. It can tell and undo more than a process of its own. */
-export interface Sandbox {
+export interface Sandbox extends PausedTest {
   /** Each rewind gives a fresh copy of all its memory, so nothing outlasts a case. */
   readonly forks: boolean;
   /** Takes the place of a restart of processes. */
   restart(): Promise<void>;
-  /** True only where it will make no call before its next request. */
-  isIdle(): Promise<boolean>;
+  /** A text that stands for the exception handlers around the call that is held now. Undefined where it cannot tell. */
+  handlers(): Promise<string | undefined>;
+  /** Surrounds each request, since its response may tell that no work is left. */
+  during(send: () => Promise<HttpResponse | 'timeout' | 'broken'>): ReturnType<typeof send>;
 }
+
+/** The time that a line of the application may take to reach its log. A fork reports each error before it responds. */
+export const logDelayMsOf = ({ sandbox }: { readonly sandbox: Sandbox | undefined }): number =>
+  sandbox?.forks && sandbox.isAlone ? 0 : WAITS.log.ms;
 
 /** @param log is shared by the workers of a run */
 export function instrumentsOf(
@@ -44,7 +51,7 @@ export function instrumentsOf(
   const { services, requests } = application;
   const waits = new Waits(run);
   const learnt = Learnt.in(run);
-  const recorder = new Recorder(run, services, waits, sandbox && (() => sandbox.isIdle()));
+  const recorder = new Recorder(run, services, waits, sandbox);
   const processes = new Processes(run, services, waits, sandbox && (() => sandbox.restart()));
   const deferral = new Deferral(run, recorder, processes);
   const requester = new Requester(run, application, recorder, deferral, learnt);

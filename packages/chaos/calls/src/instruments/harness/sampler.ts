@@ -63,10 +63,12 @@ export class Sampler {
   readonly masks: Masks;
   readonly #instruments: Instruments;
   readonly #noise: Noise | undefined;
-  #sparesReads: boolean;
+  readonly #sparesReads: boolean;
+  /** Those of the scenarios in which a case has had a difference to grade. */
+  readonly #entriesWithReads = new Set<Scenario['entries']>();
   #isOfQuery = false;
 
-  /** @param sparesReads no read is sent until a case has a difference to grade */
+  /** @param sparesReads a scenario gets no read until one of its cases has a difference to grade */
   constructor(instruments: Instruments, sparesReads = false, noise?: Noise) {
     this.masks = new Masks(instruments.application.requests.ignore);
     this.#instruments = instruments;
@@ -74,8 +76,8 @@ export class Sampler {
     this.#sparesReads = sparesReads;
   }
 
-  get sendsReads(): boolean {
-    return !this.#sparesReads;
+  sendsReads({ entries }: Scenario): boolean {
+    return !this.#sparesReads || this.#entriesWithReads.has(entries);
   }
 
   /** Learns the calls and the effect of one entry. @throws NotServed */
@@ -83,14 +85,14 @@ export class Sampler {
     const [entry] = scenario.entries;
     this.#isOfQuery = isRecordedWrite(entry) && entry.isQuery;
     if (!this.#sparesReads) await this.#maskEffectsOfReads(scenario);
-    const plain = await this.reference(scenario, [0], 3);
+    const plain = await this.reference(scenario, [0], this.#instruments.sandbox?.forks ? 2 : 3);
     await this.#maskSequences(plain);
     return plain;
   }
 
   /** @throws NotServed */
   begin(scenario: Scenario): Promise<Execution> {
-    return Execution.begin(this.#instruments, scenario, () => !this.#sparesReads);
+    return Execution.begin(this.#instruments, scenario, () => this.sendsReads(scenario));
   }
 
   readonly graderFor = (grounds: Grounds): Grader => {
@@ -152,7 +154,7 @@ export class Sampler {
   async sampleOf(execution: Execution, traces: Sample['traces']): Promise<Sample> {
     const facts = await execution.observe();
     const { replies } = execution;
-    return { facts, traces, replies, responses: execution.responses(), lacksReads: this.#sparesReads };
+    return { facts, traces, replies, responses: execution.responses(), lacksReads: !execution.hasReads() };
   }
 
   /** The facts under the present masks. */
@@ -179,9 +181,9 @@ export class Sampler {
   }
 
   async #beginReads(scenario: Scenario): Promise<void> {
-    if (!this.#sparesReads) return;
-    this.#sparesReads = false;
-    await this.#maskEffectsOfReads(scenario);
+    if (this.sendsReads(scenario)) return;
+    this.#entriesWithReads.add(scenario.entries);
+    if (this.#entriesWithReads.size === 1) await this.#maskEffectsOfReads(scenario);
     // The reads may excuse the difference, as a new mask would.
     this.masks.version += 1;
   }

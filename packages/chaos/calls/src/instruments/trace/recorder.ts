@@ -1,4 +1,5 @@
 import type { CallTap, CaseRun, Service, TapReading, TracedCall, Trap } from '@qflow/core';
+import { traitsOf } from '@qflow/protocols';
 import { Background } from './background.ts';
 import { brief, type Call, keyOf, mayTakeBacklog } from './call.ts';
 import { sortIdleCalls } from './idle.ts';
@@ -16,6 +17,16 @@ const MOST_CALLS = 20_000;
 /** More jobs than this in the idle time are a backlog, and the listening starts anew, at most so often. */
 const BACKLOG = 2;
 const IDLE_ROUNDS = 10;
+
+/** An application inside its tests can tell when its work has ended. */
+export interface PausedTest {
+  /** No service beside it makes calls. */
+  readonly isAlone: boolean;
+  /** Its last response has said that it will make no call before its next request. */
+  readonly hasToldIdle: boolean;
+  /** Asks it for the same. */
+  isIdle(): Promise<boolean>;
+}
 
 /** Follows the calls on all links, and tells those of the current request from pollers and pings. */
 export class Recorder {
@@ -41,7 +52,7 @@ export class Recorder {
 
   readonly #run: CaseRun;
   readonly #waits: Waits;
-  readonly #isIdle: (() => Promise<boolean>) | undefined;
+  readonly #pausedTest: PausedTest | undefined;
   #services: readonly Service[];
   readonly #told = new Set<string>();
   readonly #occurrences = new Map<string, number>();
@@ -49,19 +60,19 @@ export class Recorder {
   #requests = 0;
   #lastRequest = { fromNs: 0, toNs: 0 };
   #hasTrap = false;
+  #mayHaveOneWayCalls = false;
   #activeAtMs = 0;
   #respondedAtNs = Number.POSITIVE_INFINITY;
   /** Ends the pause of the latest wait. */
   #wake = (): void => undefined;
 
-  /** @param isIdle asks a paused test whether all its work has ended */
-  constructor(run: CaseRun, services: readonly Service[], waits: Waits, isIdle?: () => Promise<boolean>) {
+  constructor(run: CaseRun, services: readonly Service[], waits: Waits, pausedTest?: PausedTest) {
     const tap = run.cluster.links?.tap;
     if (tap === undefined) throw new Error('no proxy stands between this application and its dependencies');
     this.tap = tap;
     this.#run = run;
     this.#waits = waits;
-    this.#isIdle = isIdle;
+    this.#pausedTest = pausedTest;
     this.#services = services;
     tap.onTrapped?.(() => this.#wake());
   }
@@ -138,6 +149,7 @@ export class Recorder {
   async isStillSilent(): Promise<boolean> {
     await this.begin();
     this.forgetDurableCalls();
+    if (this.#pausedTest?.isAlone) return true;
     return !(await this.until('idle', () => this.trace.length + this.reading.open.length > 0, WAITS.idle.whenKnownMs));
   }
 
@@ -255,9 +267,11 @@ export class Recorder {
 
   /** Whether no call can come before the next request. That ends each wait for an absence. */
   async isOver(): Promise<boolean> {
+    if (this.#requests > 0) return false;
     // A call without a response may still be on its way to a proxy.
+    if (this.#pausedTest?.hasToldIdle && !this.#mayHaveOneWayCalls && this.reading.open.length === 0) return true;
     const isSilent = (): boolean => this.quietMs >= WAITS.silence.ms && this.#requests === 0;
-    if (!isSilent() || !(await this.#isIdle?.())) return false;
+    if (!isSilent() || !(await this.#pausedTest?.isIdle())) return false;
     await this.#read();
     return isSilent();
   }
@@ -269,7 +283,7 @@ export class Recorder {
 
   /** Each reading takes time from the other workers of a run. Timers and jobs need the short pause, and a paused test has none. */
   #leastPauseMs(wait: Wait): number {
-    if (this.#isIdle === undefined) return POLL_MS;
+    if (this.#pausedTest === undefined) return POLL_MS;
     if (wait === 'silence') return Math.max(POLL_MS, WAITS.silence.ms - this.quietMs);
     return (wait === 'call' || wait === 'hold') && this.tap.onTrapped !== undefined ? SLOW_POLL_MS : POLL_MS;
   }
@@ -302,6 +316,7 @@ export class Recorder {
     this.reading = this.filter.apply(await this.tap.read());
     for (const call of this.reading.ended) {
       for (const listener of this.listeners) listener(call);
+      this.#mayHaveOneWayCalls ||= call.isOneWay === true || traitsOf(call.protocol).isBroker === true;
       const point = this.#pointOf(call);
       if (!this.#hasTrap) this.background.shared.note(point, this.#isInRequest(call));
       this.background.note(point, point.isOfJob && !this.#hasTrap);

@@ -81,11 +81,13 @@ export class Waits {
     }
   }
 
-  /** @param event ends it sooner, also after an abort. A sleep that outlasts it would keep its listener on the signal */
+  /** @param event ends it sooner, also after an abort */
   async sleep(wait: Wait, ms: number, event?: Promise<unknown>): Promise<void> {
     const { cluster, signal } = this.#run;
-    await this.during(wait, () =>
-      event ? Promise.race([cluster.clock.sleep(ms), event]) : cluster.clock.sleep(ms, signal),
+    if (event === undefined) return this.during(wait, () => cluster.clock.sleep(ms, signal));
+    const over = new AbortController();
+    await this.during(wait, () => Promise.race([cluster.clock.sleep(ms, over.signal), event])).finally(() =>
+      over.abort(),
     );
   }
 

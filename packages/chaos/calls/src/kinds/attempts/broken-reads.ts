@@ -67,7 +67,7 @@ export async function withBrokenReads(
 }
 
 function hasUnsentReads({ subject: { allReads = [] }, sampler }: Context, { scenario }: Repeat): boolean {
-  const sent = sampler.sendsReads ? readsOf(scenario).sent.flatMap(({ address }) => address ?? []) : [];
+  const sent = sampler.sendsReads(scenario) ? readsOf(scenario).sent.flatMap(({ address }) => address ?? []) : [];
   return allReads.some(({ address }) => address === undefined || !sent.includes(address));
 }
 

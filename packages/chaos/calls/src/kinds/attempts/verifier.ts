@@ -26,6 +26,7 @@ export class Verifier {
   #invariantBreaches = 0;
   /** Present within `briefly`: the causes that have had less than their time. */
   #cutShort: Set<string> | undefined;
+  #leastBriefMs = 0;
 
   /** @param plain has just run, so the transactions and locks that are open now are the application's habit */
   static async after(context: Given, plain: Reference): Promise<Verifier> {
@@ -53,11 +54,16 @@ export class Verifier {
     return this.#waitedOut.has(causeOf(violation)) || this.#cutShort?.has(causeOf(violation)) === true;
   }
 
-  /** Gives each wrong state hardly any time. The breach of an invariant may outlast its attempt, so that keeps all. */
+  /**
+   * Gives each wrong state hardly any time. The breach of an invariant may outlast its attempt, so that keeps all.
+   * @param leastMs only a longer wait is cut short
+   */
   async briefly<Result>(
     work: () => Promise<Result>,
+    leastMs = 0,
   ): Promise<{ readonly result: Result; readonly wasCutShort: boolean }> {
     const cutShort = new Set<string>();
+    this.#leastBriefMs = leastMs;
     this.#cutShort = this.#context.application.invariant === undefined ? cutShort : undefined;
     try {
       return { result: await work(), wasCutShort: cutShort.size > 0 };
@@ -86,7 +92,8 @@ export class Verifier {
       if (violations.length === 0) this.#slowestRepairMs = Math.max(this.#slowestRepairMs, waitedMs);
       const limitMs = Math.max(0, ...violations.map((violation) => this.#limitMs(violation, isCutShort(violation))));
       const isWhole = waitedMs >= limitMs || (await this.#isPastRepair(violations, limitMs, calls));
-      if (isWhole || (this.isBrief && violations.every((violation) => waitedMs >= this.#briefMs(violation)))) {
+      const mayCut = this.isBrief && waitedMs >= this.#leastBriefMs;
+      if (isWhole || (mayCut && violations.every((violation) => waitedMs >= this.#briefMs(violation)))) {
         const causes = isWhole ? this.#waitedOut : this.#cutShort!;
         for (const violation of violations) if (!isWhole || !isCutShort(violation)) causes.add(causeOf(violation));
         this.#hasLeftHalfDone ||=

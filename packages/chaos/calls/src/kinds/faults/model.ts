@@ -30,8 +30,10 @@ export const modelOf = once(async (context): Promise<Model> => {
   const { scenario } = plain;
   const calls = callsOf(plain);
   const { effectOf } = sampler;
-  const none = await sampler.reference(scenario, [], 2);
-  const twice = await sampler.reference(scenario, [0, 0], 2);
+  // Each fork begins with the same memory and rows, and `relearn` takes more runs before a failure counts.
+  const runs = context.sandbox?.forks ? 1 : 2;
+  const none = await sampler.reference(scenario, [], runs);
+  const twice = await sampler.reference(scenario, [0, 0], runs);
   const repeat = replyIn(twice);
   return {
     afterPause: await callsAfterPause(context),
@@ -48,7 +50,7 @@ export const modelOf = once(async (context): Promise<Model> => {
       return { calls, whole, none: ofNone, twice: ofTwice, grader, isIdempotent: grader.matches(whole, ofTwice) };
     },
     async relearn() {
-      for (const reference of [plain, none, twice]) await sampler.extend(reference, reference === plain ? 3 : 1);
+      for (const reference of [plain, none, twice]) await sampler.extend(reference, reference === plain ? 3 : 3 - runs);
     },
   };
 });

@@ -1,5 +1,4 @@
-import type { CaseStep } from '@qflow/core';
-import { callSteps, requestStep, responseStep } from '../../cases/steps.ts';
+import { callSteps, requestStep, responseStep, type Step } from '../../cases/steps.ts';
 import { isWrittenBy } from '../../instruments/effects/roles.ts';
 import type { Execution } from '../../instruments/harness/execution.ts';
 import type { Sampling } from '../../instruments/harness/sampler.ts';
@@ -22,7 +21,7 @@ const waits = {
 } as const;
 
 export interface Interleaving {
-  readonly steps: readonly CaseStep[];
+  readonly steps: readonly Step[];
   /** Why the other request did not end during the hold. */
   readonly wait: keyof typeof waits | undefined;
   readonly midJob?: MidJob | undefined;
@@ -88,7 +87,7 @@ export async function interleave(
   const { words } = execution;
   const heldResponse = responseStep(held, ofHeld, words);
   const otherResponse = responseStep(other, ofOther, words);
-  const steps: readonly CaseStep[] = [
+  const steps: readonly Step[] = [
     requestStep(held, ofHeld, words),
     ...stepsOf(0, heldAt),
     ...callSteps(early, () => held, matters),

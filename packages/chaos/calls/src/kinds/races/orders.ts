@@ -1,4 +1,5 @@
 import type { NonEmpty } from '@qflow/core';
+import type { Case } from '../../cases/case.ts';
 import type { Pair } from '../../cases/subject.ts';
 import { isWrittenBy } from '../../instruments/effects/roles.ts';
 import type { Gate } from '../../instruments/harness/deferral.ts';
@@ -9,6 +10,12 @@ import type { Expected } from './endings.ts';
 import { type PairOutline, writtenBy } from './holds.ts';
 import { type JobsLast, learnJobsLast } from './jobs-last.ts';
 
+/**
+ * The runs that the judgement of a difference needs. Most races have none, so these runs wait until one has.
+ * `serial`: both orders, twice and with their reads. `alone`: each request alone too. `neither`: also the state without any.
+ */
+export type Need = 'serial' | 'alone' | 'neither';
+
 /** The ways in which a pair may end, from runs without a race. */
 export interface Orders extends Omit<Pair, 'first'>, PairOutline {
   readonly serial: NonEmpty<Reference>;
@@ -16,11 +23,11 @@ export interface Orders extends Omit<Pair, 'first'>, PairOutline {
   readonly callsAsSecond: readonly (readonly Call[])[];
   /** Puts the job of the first entry off. */
   readonly gate: Gate | undefined;
-  /** Most races end in a serial order, so the runs of one request alone wait until one does not. */
-  isComplete(): boolean;
-  complete(): Promise<void>;
+  /** Whether it has the runs that this need asks for. */
+  has(need: Need): boolean;
+  complete(need: Need): Promise<void>;
   expected(): Expected;
-  relearn(): Promise<void>;
+  relearn: NonNullable<Case['relearn']>;
   recheck(): Promise<void>;
 }
 
@@ -69,7 +76,11 @@ export async function learnOrders(context: Sampling, pair: Pair): Promise<Orders
     calls[1] = callsOf(jobsLast, 1);
   const [ofFirst, ofSecond] = calls.map((own) => [...writtenBy(own)].sort()) as [string[], string[]];
   const partial: Reference[] = [];
-  const due = follows ? [[0]] : isRead ? [[]] : [[0], [1], []];
+  let hasRepeatedSerial = false;
+  function dueFor(need: Need): readonly (readonly number[])[] {
+    if (need === 'serial') return [];
+    return follows ? [[0]] : isRead ? [[]] : [[0], [1], ...(need === 'neither' ? [[]] : [])];
+  }
   const endingsOf = ({ order, samples }: Reference, suffix = '') =>
     samples.map(({ facts, responses, replies, traces }) => ({
       calls: traces.flat(),
@@ -94,10 +105,11 @@ export async function learnOrders(context: Sampling, pair: Pair): Promise<Orders
     gate: jobsLast?.gate,
     beforeJob: jobsLast && { second: callsOf(jobsLast, 1), poll: jobsLast.poll },
     callsAsSecond: [callsOf(serial.at(-1)!, 0), callsOf(serial[0], 1)],
-    isComplete: () => partial.length === due.length,
-    async complete() {
+    has: (need) => hasRepeatedSerial && partial.length >= dueFor(need).length,
+    async complete(need) {
       for (const reference of serial) if (reference.samples.length === 1) await sampler.extend(reference, 1);
-      for (const order of due.slice(partial.length))
+      hasRepeatedSerial = true;
+      for (const order of dueFor(need).slice(partial.length))
         partial.push(
           await (isSymmetric && order[0] === 1 ? sampler.mirror(partial[0]!) : sampler.reference(pair, order, 1)),
         );
@@ -115,8 +127,9 @@ export async function learnOrders(context: Sampling, pair: Pair): Promise<Orders
       isOfUnpausedJob: ({ fact }) => undeferred.some((call) => isWrittenBy(fact, call)),
     }),
     recheck: () => sampler.extend(serial[0], 1),
-    async relearn() {
-      for (const reference of [...serial, ...partial]) await sampler.extend(reference, runsToRelearn(reference));
+    async relearn(hasMismatch) {
+      for (const reference of [...serial, ...(hasMismatch ? partial : [])])
+        await sampler.extend(reference, runsToRelearn(reference));
       for (const reference of deferred) await reference.extend();
     },
   };

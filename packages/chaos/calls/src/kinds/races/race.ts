@@ -1,25 +1,33 @@
 import { type Attempt, type Case, NOTHING } from '../../cases/case.ts';
 import type { Step } from '../../cases/steps.ts';
-import { minorViolation, type Violation } from '../../cases/violation.ts';
-import { isFailure, onlyWarns } from '../../findings/policy.ts';
+import { minorViolation, storedDifferences, type Violation } from '../../cases/violation.ts';
+import { isFailure, noiseOf, onlyWarns } from '../../findings/policy.ts';
+import { factOf } from '../../instruments/effects/compare.ts';
 import type { Line } from '../../instruments/effects/masks.ts';
+import { getOrInsert } from '../../instruments/get-or-insert.ts';
+import type { Read } from '../../instruments/harness/entry.ts';
 import { type Execution, LETTERS } from '../../instruments/harness/execution.ts';
-import { brief } from '../../instruments/trace/call.ts';
+import { readsOf } from '../../instruments/harness/reads.ts';
+import { brief, isAmong } from '../../instruments/trace/call.ts';
 import { withBrokenReads } from '../attempts/broken-reads.ts';
 import { type Context, once } from '../attempts/context.ts';
 import { caseRequest } from '../attempts/request.ts';
 import type { Verifier } from '../attempts/verifier.ts';
 import { holdWhileJobRuns } from './before-job.ts';
 import type { Expected } from './endings.ts';
+import { type Raced, standsFor } from './equivalent-holds.ts';
 import { judgeStatuses } from './errors.ts';
 import type { Hold } from './holds.ts';
 import { interleave } from './interleave.ts';
 import { judgeState } from './oracle.ts';
-import type { Orders } from './orders.ts';
+import type { Need, Orders } from './orders.ts';
 import { RewoundRaces } from './rewound.ts';
 import { hasYielded } from './yielding.ts';
 
 const rewoundRacesOf = once((context) => new RewoundRaces(context));
+
+const racedByPair = new WeakMap<Orders, Raced[]>();
+const racedOf = (orders: Orders): Raced[] => getOrInsert(racedByPair, orders, () => []);
 
 export function raceOf(context: Context, orders: Orders, hold: Hold): Case {
   const { calls, callsAsSecond, serial, relearn, recheck } = orders;
@@ -30,6 +38,7 @@ export function raceOf(context: Context, orders: Orders, hold: Hold): Case {
   return {
     requests: calls.map((own, lane) => caseRequest(context, orders, own, lane)),
     attempt: async () => (await passed()) ?? withBrokenReads(context, await attempt(), repeat),
+    isEquivalent: () => racedOf(orders).some((one) => standsFor(one, hold, calls[hold.held])),
     callsAsSecond,
     relearn,
     recheck,
@@ -42,6 +51,7 @@ async function raced(context: Context, execution: Execution, orders: Orders, hol
   const interleaving = await (hold.isBeforeJob ? holdWhileJobRuns : interleave)(context, execution, orders, hold);
   if (interleaving === null) return null;
   const { wait, midJob, steps } = interleaving;
+  racedOf(orders).push({ hold, wait, steps });
   if (wait === 'process' && !hold.point.isOfJob && requester.servers.length === 1)
     log.leaveOut(
       'races between two servers',
@@ -76,11 +86,14 @@ async function race(context: Context, orders: Orders, hold: Hold): Promise<Attem
   if (end === null) return null;
   const { steps, expected, look, ofResponses } = end;
   const hangs = ofResponses.some(({ rule }) => rule === 'hang');
-  if (!hangs && !orders.isComplete() && (await look()).length > 0) {
-    await orders.complete();
+  const atOnce = hangs ? [] : await look();
+  const need = needOf(context, orders, execution, atOnce);
+  if (need !== undefined && !orders.has(need)) {
+    await orders.complete(need);
     return race(context, orders, hold);
   }
-  const ofState = hangs || !orders.isComplete() ? [] : await judgeEnd(verifier, execution, expected, look);
+  const ofState =
+    need === undefined ? atOnce : await judgeEnd(verifier, execution, expected, startingWith(atOnce, look));
   const names = orders.names.map((name, lane) => `${LETTERS[lane]} (${name})`);
   const placeOf = (lane: number) => (requester.servers.length > 1 ? ` at ${requester.servers[lane]!.name}` : '');
   return {
@@ -97,6 +110,32 @@ async function race(context: Context, orders: Orders, hold: Hold): Promise<Attem
     lanes: orders.names.map((name, lane) => `${LETTERS[lane]}: ${name}${placeOf(lane)}`),
     steps,
   };
+}
+
+function startingWith<Result>(first: Result, next: () => Promise<Result>): () => Promise<Result> {
+  const given = [first];
+  return async () => given.pop() ?? next();
+}
+
+/** Undefined where no further run would change the judgement. */
+function needOf(
+  { sandbox }: Context,
+  orders: Orders,
+  { replies }: Execution,
+  violations: readonly Violation[],
+): Need | undefined {
+  if (violations.length === 0) return undefined;
+  const accepted = replies.filter((reply) => reply?.outcome === 'accepted' && !reply.comesAgain).length;
+  if (!sandbox?.forks || accepted === 0 || replies.some((reply) => reply?.entry.kind === 'call')) return 'neither';
+  // No run of one request alone explains a race that differs only in a change log.
+  const isNoise = (violation: Violation): boolean =>
+    violation.rule === 'no-serial-order' &&
+    noiseOf(violation) !== undefined &&
+    violation.effect?.differences.minor.length === 0;
+  if (accepted < 2 || !violations.every(isNoise)) return 'alone';
+  const tables = violations.flatMap(storedDifferences).map((pair) => factOf(pair).subject);
+  const mayShow = ({ touches }: Read): boolean => touches?.some((table) => isAmong(table, tables)) ?? true;
+  return readsOf(orders).sent.some(mayShow) ? 'serial' : undefined;
 }
 
 /** The loser of a race may leave rows that its retry uses, such as an empty cart. */

@@ -13,12 +13,15 @@ import { nameOfRefusal, reasonAfterRefusal, refusedPart, replacedPart } from './
 
 const RESET_WITHIN_MS = 30_000;
 /** A fork that takes longer to respond is busy. */
-const IDLE_WITHIN_MS = 1_000;
+const ANSWER_WITHIN_MS = 1_000;
 const LONGEST_STACK = 20_000;
 
 /** A paused test, in the place of the server that the engine knows. */
 export class PausedServer implements Sandbox {
   readonly instruments: Instruments;
+  readonly isAlone: boolean;
+  hasToldIdle = false;
+  readonly #requests = { sent: 0, open: 0 };
   #pause: (Message<'pause'> & { readonly token: string }) | undefined;
   readonly #node: string;
   readonly #exits: Exit[] = [];
@@ -34,6 +37,9 @@ export class PausedServer implements Sandbox {
   constructor(run: CaseRun, application: Application, log?: CaseLog) {
     const { cluster } = run;
     this.#node = firstNodeOf(cluster).name;
+    this.isAlone = application.services
+      .slice(1)
+      .every(({ role, calls = [] }) => role !== 'worker' && calls.length === 0);
     const locate: Cluster['locate'] = (node) => ({
       ...cluster.locate!(node),
       ...(node.name === this.#node && { url: `http://127.0.0.1:${this.#pause?.port}` }),
@@ -54,6 +60,7 @@ export class PausedServer implements Sandbox {
   /** @param pause with the ports that this process dials */
   enter(pause: Message<'pause'>, token: string): void {
     this.#pause = { ...pause, token };
+    this.hasToldIdle = false;
     this.#refusals = [];
     this.#usual.clear();
   }
@@ -68,20 +75,43 @@ export class PausedServer implements Sandbox {
     if (Object(response).status !== 200) throw new Error('the process of its test has ended, or does not respond');
   }
 
+  readonly during: Sandbox['during'] = async (send) => {
+    const requests = this.#requests;
+    const place = ++requests.sent;
+    const wasAlone = ++requests.open === 1;
+    this.hasToldIdle = false;
+    const response = await send().finally(() => requests.open--);
+    // The responses of a race may overtake each other.
+    const isLast = wasAlone && place === requests.sent;
+    const saysIdle = typeof response === 'object' && response.headers[HEADERS.idle] !== undefined;
+    this.hasToldIdle = isLast && saysIdle && this.isAlone && this.#pause?.tellsIdle === true;
+    return response;
+  };
+
   async isIdle(): Promise<boolean> {
-    const { application, run } = this.instruments;
-    const hasWorkers = application.services
-      .slice(1)
-      .some(({ role, calls = [] }) => role === 'worker' || calls.length > 0);
-    if (!this.#pause?.tellsIdle || hasWorkers) return false;
-    const { port, token } = this.#pause;
+    return this.#pause?.tellsIdle === true && this.isAlone && (await this.#ask(HEADERS.idle)) !== undefined;
+  }
+
+  async handlers(): Promise<string | undefined> {
+    return this.forks ? this.#ask(HEADERS.handlers) : undefined;
+  }
+
+  /** Undefined unless the fork responds with 200. */
+  async #ask(header: string): Promise<string | undefined> {
+    const { port, token } = this.#pause!;
     const request = {
       method: 'GET',
       url: '/',
-      headers: { [HEADERS.token]: token, [HEADERS.idle]: '1' },
+      headers: { [HEADERS.token]: token, [header]: '1' },
       body: Buffer.alloc(0),
     };
-    return Object(await send({ url: `http://127.0.0.1:${port}` }, request, IDLE_WITHIN_MS, run.signal)).status === 200;
+    const response = await send(
+      { url: `http://127.0.0.1:${port}` },
+      request,
+      ANSWER_WITHIN_MS,
+      this.instruments.run.signal,
+    );
+    return typeof response === 'object' && response.status === 200 ? String(response.body) : undefined;
   }
 
   /** A refusal that only a case meets, such as that of a refund, would pass for a bug. @throws Untested */

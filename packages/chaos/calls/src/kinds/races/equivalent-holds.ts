@@ -1,0 +1,66 @@
+import { traitsOf } from '@qflow/protocols';
+import { type Call, isAmong } from '../../instruments/trace/call.ts';
+import type { Hold } from './holds.ts';
+import type { Interleaving } from './interleave.ts';
+
+/** A race that has run. */
+export interface Raced extends Pick<Interleaving, 'steps' | 'wait'> {
+  readonly hold: Hold;
+}
+
+const takesOrFreesLock = ({ shape }: Call): boolean => /\bfor (no key |key )?(update|share)\b|lock/.test(shape);
+
+const isPlainInsert = ({ shape }: Call): boolean =>
+  shape.startsWith('insert into ') && !/\b(select|on conflict|on duplicate)\b/.test(shape);
+
+/**
+ * Tells whether a race that has run stands for another hold of its pair, since no conflicting call lies between the two.
+ *
+ * A runs `select card; insert log; update card; insert receipt; commit`, and B is its duplicate.
+ * - Held after `select card`, A has let B run to its end. Nobody sees the row of `insert log` before the commit, and that insert has
+ *   succeeded after B. So a hold after it is the same race.
+ * - Held after `update card`, A has made B wait for its lock. B would wait there during the hold after `insert receipt` too.
+ *
+ * @param calls those of the held entry without a race
+ */
+export function standsFor(raced: Raced, hold: Hold, calls: readonly Call[]): boolean {
+  const { steps, wait } = raced;
+  if (raced.hold.held !== hold.held || [raced.hold, hold].some(({ action }) => action !== 'hold')) return false;
+  const from = calls.indexOf(raced.hold.point);
+  const to = calls.indexOf(hold.point);
+  if (from < 0 || to <= from || !isOneTransaction(calls.slice(from, to + 1))) return false;
+
+  const callsIn = (some: typeof steps, isHeld: boolean) =>
+    some.flatMap(({ call, lane }) => (call !== undefined && (lane === hold.held) === isHeld ? call : []));
+  const own = callsIn(steps, true);
+  const others = callsIn(steps, false);
+  if ([...own, ...others].some(({ isOfJob, error }) => isOfJob || error === 'deadlock')) return false;
+  const between = calls.slice(from + 1, to + 1);
+  // The other entry may have led it on another way, or into an error.
+  const ran = own.slice(from + 1, to + 1);
+  const isAsUsual = (call: Call, place: number): boolean =>
+    ran[place]?.shape === call.shape && ran[place].outcome === 'ok' && ran[place].isEmpty === call.isEmpty;
+  if (!between.every(isAsUsual) || between.some(takesOrFreesLock)) return false;
+
+  if (wait === undefined) return !others.some(takesOrFreesLock) && between.every((call) => commutes(call, others));
+  const releasedAt = steps.findLastIndex(({ kind }) => kind === 'fault');
+  return wait === 'lock' && !callsIn(steps.slice(0, releasedAt), false).some(({ isDurable }) => isDurable);
+}
+
+const isOneTransaction = (calls: readonly Call[]): boolean =>
+  calls.every(
+    ({ connection, isInTransaction, kind, mayWrite, protocol }) =>
+      connection === calls[0]!.connection &&
+      isInTransaction &&
+      (kind === 'read' || kind === 'write') &&
+      !mayWrite &&
+      traitsOf(protocol).hasTransactions,
+  );
+
+/** No read commutes, since a view may hide its tables. MySQL also locks the gaps between rows, where an insert has to wait. */
+function commutes(call: Call, others: readonly Call[]): boolean {
+  const [table, ...more] = call.touches;
+  if (call.kind !== 'write' || table === undefined || more.length > 0) return false;
+  if (isPlainInsert(call) && call.protocol === 'postgres') return true;
+  return !others.some(({ touches, writes }) => isAmong(table, [...touches, ...writes]));
+}
