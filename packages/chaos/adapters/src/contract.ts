@@ -103,6 +103,8 @@ export interface TestSettings {
   readonly chosenFile?: string | undefined;
   /** No test pauses, and all calls of the tests pass the proxies. */
   readonly isObserving?: boolean | undefined;
+  /** A runner that can do so sends `next` after its tests. If it was observing, that ends with the first further test. */
+  readonly goesOn?: boolean | undefined;
   /** The stores begin as they were at the message `migrated`. */
   readonly isMigrated?: boolean | undefined;
 }
@@ -110,6 +112,8 @@ export interface TestSettings {
 /** The tests of a worker, and their files, as `begin` has named them. */
 export interface Chosen {
   readonly tests: readonly string[];
+  /** With `goesOn`: the reply to `next` may name these too. */
+  readonly later?: readonly string[];
   readonly files: readonly string[];
 }
 

@@ -58,6 +58,8 @@ export const messageSchemas = {
    * `error` is the project's own message about a failure.
    */
   end: z.object({ test: name, outcome: z.enum(['passed', 'failed', 'skipped']), error: optional(firstLine) }),
+  /** With `goesOn`: all chosen tests have run, and the shared set-ups are still there. The reply may take any time. */
+  next: z.object({}),
   /** Around a set-up within a test that later tests use too: first with its name, and then without. These pairs may nest. */
   share: z.object({ fixture: optional(name) }),
   /** While observing: Django has made its test databases, and has closed its connections. The tool may restart the stores. */
@@ -170,6 +172,8 @@ interface Replies {
   dial: { readonly isAllowed: boolean };
   statements: { readonly error?: string };
   mark: { readonly mark: number };
+  /** The runner sends `next` again after these. None: it ends. */
+  next: { readonly tests: readonly string[] };
   /** With `pauses`, either `pause` or `decline` follows. */
   request: { readonly pauses: boolean };
   /** The time of all pauses so far, with the present one. */

@@ -9,7 +9,7 @@ from functools import cache
 from os import getpid
 
 from .. import hooks, tool
-from ..tool import run
+from ..tool import run, timeouts
 
 
 def _read_chosen() -> dict[str, set[str]] | None:
@@ -22,6 +22,8 @@ def _read_chosen() -> dict[str, set[str]] | None:
 _chosen = _read_chosen()
 _only = [name.removeprefix("./").rstrip("/") for name in run.settings["only"]]
 runs_all = _chosen is None and not _only
+goes_on: bool = run.settings.get("goesOn", False)
+_begun: set[str] = set()
 
 
 @cache
@@ -31,6 +33,7 @@ def note_selection(runner: str) -> None:
 
 
 def begin(test: str, file: str) -> None:
+    _begun.add(test)
     run.test = test
     run.test_pid = getpid()
     tool.tell("begin", test=test, file=file)
@@ -56,6 +59,21 @@ def is_chosen(test: str, *separators: str) -> bool:
     if _chosen is not None:
         return test in _chosen["tests"]
     return not _only or test in _only or any(test.startswith(name + mark) for name in _only for mark in separators)
+
+
+def may_come_later(test: str) -> bool:
+    return _chosen is not None and test in _chosen.get("later", ())
+
+
+def further_tests() -> Iterator[set[str]]:
+    """Waits for the tool after the chosen tests, and after each further set. Another runner may have some of them."""
+    while goes_on and (_chosen is None or _chosen["tests"] <= _begun):
+        with timeouts.suspended():
+            tests = set(tool.tell("next")["tests"])
+        if not tests:
+            return
+        run.is_observing = False
+        yield tests
 
 
 def may_hold_chosen(file: str) -> bool:

@@ -32,7 +32,7 @@ def migrate_once(utils: Any) -> None:
             with _skipping_migrations():
                 return original(*args, **{**kwargs, "keepdb": True})
         created = original(*args, **kwargs)
-        if run.is_observing and created:
+        if created and not run.is_worker:
             # The copy restarts the stores.
             for connection in connections.all():
                 connection.close()

@@ -63,10 +63,19 @@ class _Plugin:
             runners.end(_name_of(report) or ".", "failed", _error_in(report))
 
     def pytest_collection_modifyitems(self, config: Any, items: list[Any]) -> None:
-        is_chosen = {item: runners.is_chosen(_name_of(item), "::", "[", "/") for item in items}
-        if others := [item for item in items if not is_chosen[item]]:
+        is_kept = {item: _is_chosen(item) or runners.may_come_later(_name_of(item)) for item in items}
+        if others := [item for item in items if not is_kept[item]]:
             config.hook.pytest_deselected(items=others)
-            items[:] = [item for item in items if is_chosen[item]]
+            items[:] = [item for item in items if is_kept[item]]
+
+    def pytest_runtestloop(self, session: Any) -> bool | None:
+        """Takes the place of pytest's own loop where further tests may follow."""
+        if not runners.goes_on or session.config.option.collectonly:
+            return None
+        _run([item for item in session.items if _is_chosen(item)], session)
+        for names in runners.further_tests():
+            _run([item for item in session.items if _name_of(item) in names], session)
+        return True
 
     @_hook(hookwrapper=True, tryfirst=True)
     def pytest_runtest_protocol(self, item: Any) -> Iterator[None]:
@@ -89,6 +98,16 @@ class _Plugin:
             self._outcomes.add(report.outcome)
         if report.failed:
             self._error = self._error or _error_in(report)
+
+
+def _is_chosen(item: Any) -> bool:
+    return runners.is_chosen(_name_of(item), "::", "[", "/")
+
+
+def _run(items: list[Any], session: Any) -> None:
+    """pytest keeps the fixtures that the next item needs. So those of the session outlast the last one."""
+    for item, following in zip(items, [*items[1:], session], strict=False):
+        item.config.hook.pytest_runtest_protocol(item=item, nextitem=following)
 
 
 def _may_hold_node_id(collector: Any) -> bool:

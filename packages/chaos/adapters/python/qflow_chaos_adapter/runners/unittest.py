@@ -1,5 +1,7 @@
 import re
 import sys
+from collections.abc import Iterator
+from copy import copy
 from typing import Any
 
 from .. import hooks, runners
@@ -10,11 +12,19 @@ def install(unittest: Any) -> None:
     hooks.wrap(unittest.TestCase, "__call__")(report)
 
     @hooks.wrap(unittest.TestSuite, "run")
-    def choose(original: Any, suite: Any, *args: Any, **kwargs: Any) -> Any:
+    def choose(original: Any, suite: Any, result: Any, *args: Any, **kwargs: Any) -> Any:
         runners.note_selection("unittest")
+        is_outermost = run.test is None and not getattr(result, "_testRunEntered", False)
+        # A test keeps all that its run has set on it.
+        unused = [copy(one) for one in _cases_in(suite) if _is_kept(one)] if is_outermost and runners.goes_on else []
         if run.test is None and not runners.runs_all:
             suite._tests = [one for one in suite if not isinstance(one, unittest.TestCase) or _is_chosen(one)]
-        return original(suite, *args, **kwargs)
+        original(suite, result, *args, **kwargs)
+        for names in runners.further_tests() if unused else ():
+            # The last class has been torn down.
+            result._previousTestClass = None
+            original(unittest.TestSuite(copy(one) for one in unused if _name_of(one) in names), result)
+        return result
 
     @hooks.wrap(unittest.TestSuite, "_handleModuleFixture")
     def name_module(original: Any, suite: Any, test: Any, result: Any) -> None:
@@ -67,6 +77,18 @@ def _counts(result: Any) -> dict[str, int]:
 
 def _name_of(test: Any) -> str:
     return run.relative(test.id().removeprefix("unittest.loader._FailedTest."))
+
+
+def _cases_in(suite: Any) -> Iterator[Any]:
+    for one in suite:
+        if hasattr(one, "_tests"):
+            yield from _cases_in(one)
+        elif hasattr(one, "_testMethodName"):
+            yield one
+
+
+def _is_kept(test: Any) -> bool:
+    return _is_chosen(test) or runners.may_come_later(_name_of(test))
 
 
 def _is_chosen(test: Any) -> bool:

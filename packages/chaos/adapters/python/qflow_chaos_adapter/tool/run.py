@@ -24,8 +24,10 @@ variables = dict(os.environ)
 
 is_observing: bool = settings.get("isObserving", False)
 is_sandboxed: bool = settings.get("isSandboxed", False)
+# Its tests may pause. In a sandbox, that may follow their observation.
+is_worker = bool(settings) and (not is_observing or is_sandboxed)
 # Other workers and the developer's own programs use the same files.
-shares_files = bool(settings) and not is_observing and not is_sandboxed
+shares_files = is_worker and not is_sandboxed
 is_fork = False
 test: str | None = None
 group: str | None = None

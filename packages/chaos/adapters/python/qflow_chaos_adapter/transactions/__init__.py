@@ -23,7 +23,7 @@ _own: ContextVar[frozenset[Transaction]] = ContextVar("own_transactions", defaul
 def begin(connection: Any, of_driver: object, is_async: bool = False) -> None:
     """`connection` follows the DB-API. It differs from the driver's own where an ORM adapts an async driver."""
     # Only a pause needs the rows of a test committed.
-    if id(connection) not in _open and not run.is_observing:
+    if id(connection) not in _open and run.is_worker:
         _open[id(connection)] = Transaction(connection, of_driver, is_async)
         if is_async:
             _tasks[id(connection)] = sys.modules["asyncio"].current_task()

@@ -9,7 +9,7 @@ from .sqlalchemy_scopes import own_session
 
 
 def note_stored_fields(base: Any) -> None:
-    if run.is_observing:
+    if not run.is_worker:
         return
 
     @hooks.wrap(base.Model, "__init__", "save_base", "refresh_from_db")

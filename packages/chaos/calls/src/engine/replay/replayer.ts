@@ -134,7 +134,6 @@ export class Replayer {
   #comparedReadFrom(read: Exchange): Read {
     return {
       ...this.#readFrom(read),
-      touches: read.touches,
       written: this.#writtenAt(read),
       isHabit: this.#recording.isHabit(read),
       isDropped: () => !this.isKept(read),

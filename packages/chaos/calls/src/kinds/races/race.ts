@@ -1,14 +1,11 @@
 import { type Attempt, type Case, NOTHING } from '../../cases/case.ts';
 import type { Step } from '../../cases/steps.ts';
-import { minorViolation, storedDifferences, type Violation } from '../../cases/violation.ts';
+import { minorViolation, type Violation } from '../../cases/violation.ts';
 import { isFailure, noiseOf, onlyWarns } from '../../findings/policy.ts';
-import { factOf } from '../../instruments/effects/compare.ts';
 import type { Line } from '../../instruments/effects/masks.ts';
 import { getOrInsert } from '../../instruments/get-or-insert.ts';
-import type { Read } from '../../instruments/harness/entry.ts';
 import { type Execution, LETTERS } from '../../instruments/harness/execution.ts';
-import { readsOf } from '../../instruments/harness/reads.ts';
-import { brief, isAmong } from '../../instruments/trace/call.ts';
+import { brief } from '../../instruments/trace/call.ts';
 import { withBrokenReads } from '../attempts/broken-reads.ts';
 import { type Context, once } from '../attempts/context.ts';
 import { caseRequest } from '../attempts/request.ts';
@@ -87,7 +84,7 @@ async function race(context: Context, orders: Orders, hold: Hold): Promise<Attem
   const { steps, expected, look, ofResponses } = end;
   const hangs = ofResponses.some(({ rule }) => rule === 'hang');
   const atOnce = hangs ? [] : await look();
-  const need = needOf(context, orders, execution, atOnce);
+  const need = needOf(context, execution, atOnce);
   if (need !== undefined && !orders.has(need)) {
     await orders.complete(need);
     return race(context, orders, hold);
@@ -117,13 +114,8 @@ function startingWith<Result>(first: Result, next: () => Promise<Result>): () =>
   return async () => given.pop() ?? next();
 }
 
-/** Undefined where no further run would change the judgement. */
-function needOf(
-  { sandbox }: Context,
-  orders: Orders,
-  { replies }: Execution,
-  violations: readonly Violation[],
-): Need | undefined {
+/** Undefined where the race has ended as a run without one. */
+function needOf({ sandbox }: Context, { replies }: Execution, violations: readonly Violation[]): Need | undefined {
   if (violations.length === 0) return undefined;
   const accepted = replies.filter((reply) => reply?.outcome === 'accepted' && !reply.comesAgain).length;
   if (!sandbox?.forks || accepted === 0 || replies.some((reply) => reply?.entry.kind === 'call')) return 'neither';
@@ -132,10 +124,7 @@ function needOf(
     violation.rule === 'no-serial-order' &&
     noiseOf(violation) !== undefined &&
     violation.effect?.differences.minor.length === 0;
-  if (accepted < 2 || !violations.every(isNoise)) return 'alone';
-  const tables = violations.flatMap(storedDifferences).map((pair) => factOf(pair).subject);
-  const mayShow = ({ touches }: Read): boolean => touches?.some((table) => isAmong(table, tables)) ?? true;
-  return readsOf(orders).sent.some(mayShow) ? 'serial' : undefined;
+  return accepted === 2 && violations.every(isNoise) ? 'serial' : 'alone';
 }
 
 /** The loser of a race may leave rows that its retry uses, such as an empty cart. */

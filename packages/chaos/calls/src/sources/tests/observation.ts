@@ -66,6 +66,8 @@ export interface Replay extends Exchange {
   readonly key: string;
   readonly test: string;
   readonly route: Route | undefined;
+  /** The number of rows that the databases had before it. */
+  readonly rowsBefore?: number;
   /** Of a write. It follows from this request alone, so the order of the tests does not change it. */
   readonly effect?: string;
   readonly untestedReason?: UntestedReason;

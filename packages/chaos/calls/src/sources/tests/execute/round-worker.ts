@@ -1,16 +1,15 @@
 import type { Message } from '@qflow/adapters';
-import type { DataCopy } from '@qflow/core';
 import { unnamedIn } from '@qflow/systems';
+import { uniq } from 'es-toolkit';
 import type { Subject } from '../../../cases/subject.ts';
 import type { UntestedReason } from '../../../plan/model/untested.ts';
 import type { Observation, Outcome, Replay } from '../observation.ts';
 import { outcomeOf } from '../observe/observer.ts';
-import type { Given } from '../worker/command.ts';
 import type { Confinement } from '../worker/confinement.ts';
 import { isAmongContainers } from '../worker/outreach.ts';
-import { Pauses } from '../worker/pauses.ts';
-import { openCheckpoints } from '../worker/stores.ts';
-import { type Announced, endpointOf, type Follower, TestRun } from '../worker/test-run.ts';
+import type { Pauses } from '../worker/pauses.ts';
+import type { Start, TestProcess } from '../worker/test-process.ts';
+import { type Announced, endpointOf, type Follower } from '../worker/test-run.ts';
 import {
   failedBehindLandlock,
   reasonAfterDecline,
@@ -35,6 +34,8 @@ export interface Round {
   readonly doubts: Map<string, UntestedReason>;
   isSkipped(endpoint: string): boolean;
   isLate(): boolean;
+  /** The last one, from any worker. */
+  replayOf(observation: Observation): Replay | undefined;
   /** Takes a replay that matches its observation, and gives the subjects that are due in this pause. */
   onReplay(replay: Replay, pauses: Pauses, worker: Worker): AsyncIterable<Subject>;
   /** For a request that no further run will make testable. */
@@ -45,6 +46,9 @@ export interface Round {
 
 const matches = (one: Outcome, { status, reportsError = one.reportsError }: Outcome): boolean =>
   one.status === status && (one.reportsError ?? reportsError) === reportsError;
+
+const repeats = (replay: Replay, earlier = replay): boolean =>
+  replay.effect === earlier.effect && replay.rowsBefore === earlier.rowsBefore;
 
 /** The place of the stop at which the cases of a pause plan run. */
 const endOf = ({ stops }: PausePlan): number => stops.at(-1)!.order;
@@ -59,12 +63,17 @@ function differenceOf({ outcome }: Observation, { response }: Replay, error: str
   return { cause: 'replay-differs', own: describe(outcome), replayed, error };
 }
 
-/** Runs the tests of one worker once, and pauses them at the stops of its pause plans. */
+/** Runs the tests of one worker in one round, and pauses them at the stops of its pause plans. */
 export class RoundWorker implements Follower {
   /** The keys of the stops that need no further pause plan for their own sake. */
   readonly reached = new Set<string>();
   /** The pause plans that this worker has taken. */
   readonly own = new Set<PausePlan>();
+  /** Its runner has not waited for further tests. */
+  hasRunnerEnded = false;
+  /** Those of `own` that belong to the tests which run at present. */
+  readonly #present = new Set<PausePlan>();
+  readonly #share: readonly PausePlan[];
   readonly #worker: Worker;
   readonly #round: Round;
   readonly #pausePlans = new Map<string, PausePlan[]>();
@@ -80,12 +89,12 @@ export class RoundWorker implements Follower {
   /** Of the last test that has failed. */
   #error: string | undefined;
   #begun = 0;
-  #pauses: Pauses | undefined;
-  #command: TestRun | undefined;
+  #process: TestProcess | undefined;
 
   constructor(worker: Worker, round: Round, pausePlans: readonly PausePlan[]) {
     this.#worker = worker;
     this.#round = round;
+    this.#share = pausePlans;
     for (const pausePlan of pausePlans)
       for (const stop of pausePlan.stops) {
         this.#stops.set(stop.key, stop);
@@ -95,38 +104,63 @@ export class RoundWorker implements Follower {
 
   readonly on: NonNullable<Follower['on']> = { end: ({ error }) => (this.#error = error ?? this.#error) };
 
-  /** A test stays paused until the engine asks for the next subject. */
-  async *subjects(given: Given, copy: DataCopy | undefined): AsyncIterable<Subject> {
-    const { server, instruments } = this.#worker;
+  /** Runs these tests in a new process. A test stays paused until the engine asks for the next subject. */
+  async *subjects(start: Start): AsyncIterable<Subject> {
+    yield* this.#follow(await this.#start(start));
+  }
+
+  /**
+   * Runs the tests of its pause plans in the process that the worker keeps, and starts one only where that cannot run them.
+   * @param isOneByOne it takes the next pause plan only after the last, so other workers take what it has no time for
+   */
+  async *warmSubjects(startOf: (tests: readonly string[]) => Start, isOneByOne: boolean): AsyncIterable<Subject> {
+    const { taken } = this.#round;
+    for (;;) {
+      const due = this.#share.filter((pausePlan) => !taken.has(pausePlan)).slice(0, isOneByOne ? 1 : undefined);
+      if (due.length === 0 || this.isLate()) return;
+      this.#present.clear();
+      for (const pausePlan of due) this.#take(pausePlan);
+      const tests = uniq(due.flatMap(({ carrier }) => carrier ?? []));
+      const { process: kept } = this.#worker;
+      const process = kept?.canRun(tests)
+        ? kept.goOn(tests, this)
+        : await this.#start({ ...startOf(tests), goesOn: true });
+      yield* this.#follow(process);
+      this.hasRunnerEnded = process.run.exit !== undefined;
+      if (this.hasRunnerEnded) return;
+    }
+  }
+
+  async #start(start: Start): Promise<TestProcess> {
     const { closedPorts, sandbox: wanted } = this.#round.confinement;
     const sandbox = wanted && (await this.#worker.sandboxFor(wanted));
-    const stores = await this.#worker.freshStores(copy);
-    const checkpoints = await openCheckpoints(instruments.application, instruments.run.cluster);
-    const pauses = new Pauses(server, checkpoints);
-    const command = new TestRun(server, stores, this, checkpoints);
-    this.#pauses = pauses;
-    this.#command = command;
+    return this.#worker.start({ ...start, sandbox, closedPorts }, () => this);
+  }
+
+  async *#follow(process: TestProcess): AsyncIterable<Subject> {
+    const { pauses, run } = process;
+    this.#process = process;
     try {
-      for await (const announced of command.pauses({
-        ...given,
-        sandbox,
-        closedPorts,
-        isMigrated: copy !== undefined,
-      })) {
+      for await (const announced of process.announced()) {
         if (this.isLate()) return;
         const onOpenTransaction = () => this.onDeclined(announced, { cause: 'transaction' });
         try {
-          yield* pauses.during(() => this.#pausePlan(announced, pauses), onOpenTransaction);
+          yield* pauses.during(() => this.#pausePlan(announced, process), onOpenTransaction);
         } finally {
           // The end of the test process is only its consequence.
-          command.throwIfStopped();
+          run.throwIfStopped();
         }
         if (this.isLate()) return;
       }
-      for (const { what, why } of checkpoints.timeline.leftOut) instruments.log.leaveOut(what, why);
     } finally {
-      await Promise.all([checkpoints.timeline.close(), this.#readRefusals()]);
+      await this.#readRefusals();
     }
+  }
+
+  #take(pausePlan: PausePlan): void {
+    this.#round.taken.add(pausePlan);
+    this.own.add(pausePlan);
+    this.#present.add(pausePlan);
   }
 
   /** Whether a pause before this stop may have kept its test from getting there. */
@@ -136,7 +170,7 @@ export class RoundWorker implements Follower {
 
   /** The likely reason why its tests have missed a stop. */
   get whyMissed(): UntestedReason {
-    const { exit, lateRefusal } = this.#command ?? {};
+    const { exit, lateRefusal } = this.#process?.run ?? {};
     if (this.#refusedDial !== undefined && lateRefusal === undefined) return reasonAfterRefusedDial(this.#refusedDial);
     if (this.#round.confinement.sandbox && this.#begun === 0 && exit?.code)
       return reasonAfterFailedCommand(exit.summary);
@@ -155,18 +189,17 @@ export class RoundWorker implements Follower {
     const { taken, isSkipped } = this.#round;
     const stop = this.#stops.get(announced.key);
     this.#worker.instruments.outside.beforeRequest(announced.key);
-    this.#pauses!.note(announced, isSkipped);
+    this.#process!.pauses.note(announced, isSkipped);
     if (stop === undefined || this.isLate()) return false;
     if (stop.hasRoute && announced.route !== undefined && endpointOf(announced) !== stop.endpoint) return false;
     const pausePlans = this.#pausePlans
       .get(stop.key)!
-      .filter((pausePlan) => this.own.has(pausePlan) || !taken.has(pausePlan));
+      .filter((pausePlan) => this.#present.has(pausePlan) || !taken.has(pausePlan));
     for (const pausePlan of pausePlans.toSorted((one, other) => endOf(one) - endOf(other))) {
       // While this worker runs the cases of an earlier pause plan, another one may take this pause plan.
-      const isBusy = [...this.own].some((one) => endOf(one) >= stop.order);
+      const isBusy = [...this.#present].some((one) => endOf(one) >= stop.order);
       if (isBusy && endOf(pausePlan) > stop.order) continue;
-      taken.add(pausePlan);
-      this.own.add(pausePlan);
+      this.#take(pausePlan);
     }
     return pausePlans.length > 0;
   }
@@ -214,7 +247,7 @@ export class RoundWorker implements Follower {
     this.#round.onUntested(this.#stops.get(key)!, untestedReason);
   }
 
-  async *#pausePlan(announced: Announced, pauses: Pauses): AsyncIterable<Subject> {
+  async *#pausePlan(announced: Announced, { pauses, earlierTests }: TestProcess): AsyncIterable<Subject> {
     const stop = this.#stops.get(announced.key)!;
     this.#firstPause ??= stop;
     const first = await pauses.replay(announced);
@@ -224,6 +257,11 @@ export class RoundWorker implements Follower {
     const { replay, said } = isSecondNeeded ? await pauses.replay(announced, true) : first;
     if (stop.hasRoute && replay.route !== undefined && replay.endpoint !== stop.endpoint) return;
 
+    const lacksWrites = !stop.isRead && stop.statements.summary !== '' && replay.writes.length + replay.commits === 0;
+    // A test that does not clean up may meet its own rows, and then gets a new process.
+    const isRerun = stop.carrier !== undefined && earlierTests.has(stop.carrier);
+    if (isRerun && (lacksWrites || !repeats(replay, this.#round.replayOf(stop)))) return;
+
     const difference = differenceOf(stop, replay, said);
     if (difference !== undefined) {
       // Earlier cases may have damaged the memory of Node.js, so a new process gets the last word.
@@ -232,7 +270,6 @@ export class RoundWorker implements Follower {
       else this.#suspects.set(stop.key, difference);
       return;
     }
-    const lacksWrites = !stop.isRead && stop.statements.summary !== '' && replay.writes.length + replay.commits === 0;
     if (lacksWrites && replay.untestedReason === undefined && !this.#round.takesWithoutWrites(stop)) return;
 
     // Without a route, a random part of the address may give each run another name.

@@ -37,9 +37,11 @@ export const offerOfTests = (forks: boolean): Offer => ({
 });
 
 /** The work that rounds get done. */
-export interface Work extends Pick<Round, 'isSkipped' | 'isLate' | 'onReplay' | 'onUntested'> {
+export interface Work extends Pick<Round, 'isSkipped' | 'isLate' | 'replayOf' | 'onReplay' | 'onUntested'> {
   readonly schedule: Schedule;
   readonly suites: readonly Suite[];
+  /** The tests that any pause plan is likely to need. */
+  readonly carriers: readonly string[];
   /** The pause plans that are still due, the most urgent first. */
   pausePlans(): readonly PausePlan[];
   /** Lets the next pause plan to this test leave out the stops that this one has reached. False: it cannot. */
@@ -51,8 +53,9 @@ export interface Work extends Pick<Round, 'isSkipped' | 'isLate' | 'onReplay' | 
 /**
  * Runs the chosen tests on the workers, again and again, until each pause has been made or given up.
  *
- * In one round, each worker starts the command once with its share of the tests. If `test_refund` then never sends its request, since
- * it needs the rows of an earlier test, `Attempts` gives it more company in the next round: its file, and at last the whole suite.
+ * In Python a worker keeps its process, and takes one test after the other. Otherwise it starts the command once in each round, with
+ * its share of the tests. If `test_refund` then never sends its request, since it needs the rows of an earlier test, `Attempts` gives
+ * it a new process in the next round, and then more company: its file, and at last the whole suite.
  */
 export class Rounds {
   readonly #pool: Pool;
@@ -75,7 +78,10 @@ export class Rounds {
     this.#pool = pool;
     this.#observed = observed;
     this.#given = given;
-    this.#attempts = new Attempts(observed.tests);
+    this.#attempts = new Attempts(
+      observed.tests,
+      observed.observations.every(({ mayWriteLate }) => !mayWriteLate),
+    );
     this.#tell = tell;
     this.#confinement = confinement;
   }
@@ -85,7 +91,8 @@ export class Rounds {
     const batches = new Batches(this.#pool.size);
     for (let due = work.pausePlans(); due.length > 0 && !work.isLate(); due = work.pausePlans()) {
       const { leftMs } = work.schedule.deadline;
-      const size = hasCases ? batches.sizeOf(due.length, leftMs) : due.length;
+      const isWarm = due.some(({ carrier }) => this.#attempts.wayOf(carrier).isWarm);
+      const size = hasCases && !isWarm ? batches.sizeOf(due.length, leftMs) : due.length;
       // A test that needs another way has to wait only while it is less urgent than half of the batch.
       const urgent = size < due.length ? due.slice(0, Math.ceil(size / 2)) : due;
       const way = this.#attempts.firstWayOf(urgent.map(({ carrier }) => carrier));
@@ -99,15 +106,16 @@ export class Rounds {
         ? pausePlans.length
         : Math.min(availableParallelism(), Math.ceil(stops / REPLAYS_OF_WORKER));
       const workers = await this.#pool.take(way.isParallel ? useful : 1);
-      const shares = deal(pausePlans, workers.length, hasCases);
+      const isOneByOne = hasCases && way.isWarm === true;
+      const shares = isOneByOne ? workers.map(() => pausePlans) : deal(pausePlans, workers.length, hasCases);
       work.schedule.progress.workers = shares.length;
 
       const round = this.#roundOf(work);
       const roundWorkers = shares.map((share, place) => new RoundWorker(workers[place]!, round, share));
       await allOrFirstError(workers.slice(0, shares.length), (worker, place) =>
-        this.#runOn(worker, roundWorkers[place]!, shares[place]!, way, work),
+        this.#runOn(worker, work, () => this.#subjectsOf(roundWorkers[place]!, shares[place]!, way, work, isOneByOne)),
       );
-      batches.note(pausePlans.length, performance.now() - beganMs);
+      if (!way.isWarm) batches.note(pausePlans.length, performance.now() - beganMs);
       if (!round.isLate() && !workers.some(({ isRetired }) => isRetired)) this.#review(shares, roundWorkers, way, work);
     }
   }
@@ -127,23 +135,25 @@ export class Rounds {
       confinement: this.#confinement,
       doubts: this.#doubts,
       isLate: work.isLate,
+      replayOf: work.replayOf,
       onReplay: work.onReplay,
       onUntested: work.onUntested,
       takesWithoutWrites: ({ carrier }) => !this.#attempts.mayGetPredecessors(carrier),
     };
   }
 
-  async #runOn(
-    worker: Worker,
-    roundWorker: RoundWorker,
-    share: readonly PausePlan[],
-    way: Way,
-    { schedule, suites }: Work,
-  ) {
+  #subjectsOf(roundWorker: RoundWorker, share: readonly PausePlan[], way: Way, work: Work, isOneByOne: boolean) {
+    const { copy } = this.#observed;
     const carriers = share.map(({ carrier }) => carrier);
-    const chosen = this.#attempts.chosenFor(carriers, way.company);
+    const chosen = this.#attempts.chosenFor([...carriers, ...(way.isWarm ? work.carriers : [])], way.company);
     // The last way repeats all conditions of the observed run.
-    const copy = chosen && this.#observed.copy;
+    if (chosen === undefined) return roundWorker.subjects(this.#given);
+    if (!way.isWarm) return roundWorker.subjects({ ...this.#given, chosen, copy });
+    const { tests: later, files } = chosen;
+    return roundWorker.warmSubjects((tests) => ({ ...this.#given, chosen: { tests, later, files }, copy }), isOneByOne);
+  }
+
+  async #runOn(worker: Worker, { schedule, suites }: Work, subjects: () => AsyncIterable<Subject>) {
     const { coverage, deadline, ledger } = schedule;
     worker.instruments.outside.expect(this.#observed.outreach.dialled);
     const source: Source = {
@@ -155,7 +165,7 @@ export class Rounds {
       coverage,
       deadline,
       ledger,
-      subjects: (): AsyncIterable<Subject> => roundWorker.subjects({ ...this.#given, chosen }, copy),
+      subjects,
     };
     await this.#pool.whileBusy(worker, () => runSource(worker.instruments, source, suites));
   }
@@ -164,6 +174,13 @@ export class Rounds {
   #review(shares: readonly (readonly PausePlan[])[], roundWorkers: readonly RoundWorker[], way: Way, work: Work): void {
     const isReached = ({ key }: Observation): boolean => roundWorkers.some(({ reached }) => reached.has(key));
     const advanced = new Map<PausePlan['carrier'], boolean>();
+    if (way.isWarm) {
+      if (roundWorkers.some(({ hasRunnerEnded }) => hasRunnerEnded)) this.#attempts.mayBeWarm = false;
+      const missed = shares.flat().filter(({ stops }) => !stops.every(isReached));
+      for (const carrier of new Set(missed.map((pausePlan) => pausePlan.carrier)))
+        if (this.#attempts.mayBeWarm) this.#attempts.advance(carrier, false, false);
+      return;
+    }
     let made = 0;
     let hasDisturbed = false;
     for (const pausePlan of new Set(shares.flat())) {

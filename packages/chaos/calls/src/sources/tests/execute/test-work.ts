@@ -1,4 +1,5 @@
 import { groupsOf, type NonEmpty } from '@qflow/core';
+import { uniq } from 'es-toolkit';
 import type { Subject } from '../../../cases/subject.ts';
 import { Schedule } from '../../../engine/schedule.ts';
 import type { Instruments } from '../../../instruments/harness/instruments.ts';
@@ -100,6 +101,15 @@ export class TestWork implements Work {
   }
 
   readonly isSkipped = (endpoint: string): boolean => this.#requests.isSkipped(endpoint);
+
+  readonly replayOf = ({ key }: Observation): Replay | undefined => this.#replayLog.replays.get(key);
+
+  get carriers(): readonly string[] {
+    const replayed = [...this.#replayLog.replays.values()].map((replay) => this.#requests.of(replay));
+    return uniq(
+      [...replayed, ...this.#requests.dueReplays(this.#replayLog, [])].flatMap(({ carrier }) => carrier ?? []),
+    );
+  }
 
   readonly isLate = (): boolean => {
     const { isOver, leftMs } = this.schedule.deadline;

@@ -32,7 +32,7 @@ const CONTAINERS_ON_LOOPBACK = {
 };
 
 /** The part of the settings that the caller of a command decides on. */
-export type Given = Pick<TestSettings, 'only' | 'startedAtMs' | 'isObserving' | 'isMigrated'> & {
+export type Given = Pick<TestSettings, 'only' | 'startedAtMs' | 'isObserving' | 'isMigrated' | 'goesOn'> & {
   readonly chosen?: Chosen | undefined;
   readonly watched?: Since['watched'];
   readonly sandbox?: Sandbox | undefined;

@@ -60,6 +60,11 @@ export class Pauses {
     this.#checkpoints = checkpoints;
   }
 
+  /** The next test may be the same once more. */
+  forgetTest(): void {
+    this.#test = undefined;
+  }
+
   /** Takes each request, also without a pause. The cases of a write send the last reads before it too. */
   note(announced: Announced, isSkipped: PlanKnowledge['isSkipped']): void {
     if (announced.test !== this.#test) {

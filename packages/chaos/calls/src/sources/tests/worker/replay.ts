@@ -1,6 +1,7 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import { HEADERS, type Route, routeSchema } from '@qflow/adapters';
 import { excerptOf } from '@qflow/host/secrets';
+import { sumBy } from 'es-toolkit';
 import { sendRecorded } from '../../../engine/entries/recorded.ts';
 import { checkpointOrigin } from '../../../engine/origins/checkpoint.ts';
 import { type HttpResponse, jsonIn } from '../../../instruments/http/message.ts';
@@ -61,7 +62,8 @@ export async function replayOnce(
   const missed = instruments.outside.begin();
   await recorder.begin();
   await stores.mark();
-  const rows = new Rows(stores.tables(), stores.foreignKeys);
+  const tables = stores.tables();
+  const rows = new Rows(tables, stores.foreignKeys);
   const sentMs = recorder.nowMs;
   server.lastError = undefined;
   const { response, meaning } = await requester.send(() => sendRecorded(instruments, invocation));
@@ -81,6 +83,7 @@ export async function replayOnce(
     ...(unanswered && { untestedReason: { cause: 'outside', ...unanswered } }),
     ...(refusal && { untestedReason: reasonAfterRefusal(refusal) }),
     route,
+    rowsBefore: sumBy(tables, (table) => table.rows.length),
     place,
     endpoint: endpointOf({ invocation, route }),
     gap,

@@ -73,7 +73,7 @@ export class TestRun {
   readonly #server: PausedServer;
   readonly #stores: OwnStores;
   readonly #checkpoints: Checkpoints | undefined;
-  readonly #follower: Follower;
+  #follower: Follower;
   /** Its reason is an error, `idle` or `late`. */
   readonly #stopping = new AbortController();
   readonly #counts = new Map<string, number>();
@@ -87,6 +87,9 @@ export class TestRun {
   #hasEndedTest = false;
   #running: { readonly test: string; readonly pid: number } | undefined;
   #pause: { readonly announced: Announced; readonly sinceMs: number; resume(): void } | undefined;
+  /** Replies to the runner that waits for further tests. */
+  #goOn: ((tests: readonly string[]) => void) | undefined;
+  #isObserving = false;
   #lastPaused: string | undefined;
   #pausedMs = 0;
   #heardAtMs = performance.now();
@@ -103,15 +106,34 @@ export class TestRun {
     this.#checkpoints = checkpoints;
   }
 
-  /** A test stays paused until the next is asked for. An early return ends the command. @throws Error where an adapter stops the run */
-  async *pauses(given: Given): AsyncGenerator<Announced> {
+  get isWaiting(): boolean {
+    return this.#goOn !== undefined;
+  }
+
+  /** For a runner that waits. @param tests none: it ends */
+  goOn(tests: readonly string[], follower = this.#follower): void {
+    this.#follower = follower;
+    this.#isObserving = false;
+    this.#counts.clear();
+    this.#lastPaused = undefined;
+    this.#heardAtMs = performance.now();
+    this.#goOn?.(tests);
+    this.#goOn = undefined;
+  }
+
+  /**
+   * A test stays paused until the next is asked for. Undefined: the runner waits, so `goOn` has to follow. An early return ends the command.
+   * @throws Error where an adapter stops the run
+   */
+  async *pauses(given: Given): AsyncGenerator<Announced | undefined> {
+    this.#isObserving = given.isObserving === true;
     const { run, application } = this.#server.instruments;
     const stopping = this.#stopping;
     run.signal.throwIfAborted();
     const forwards = new PortForwards(given.sandbox);
     const { port, token, close } = await openControl(this.#handlers(forwards), {
       onMessage: (kind) => {
-        if (kind === 'dial' && !given.isObserving) return;
+        if (kind === 'dial' && !this.#isObserving) return;
         this.#heardAtMs = performance.now();
         this.#retries.count = 0;
       },
@@ -133,17 +155,20 @@ export class TestRun {
     const watching = setInterval(() => this.#watch(), TICK_MS);
     try {
       while (this.exit === undefined) {
-        if (this.#pause === undefined)
+        if (this.#pause === undefined && !this.isWaiting)
           this.exit = await Promise.race([
             exited,
             new Promise<undefined>((wake) => (this.#wake = () => wake(undefined))),
           ]);
-        if (this.#pause === undefined || this.exit !== undefined) continue;
+        if (this.exit !== undefined) break;
+        if (this.isWaiting) yield undefined;
+        if (this.#pause === undefined) continue;
         yield this.#pause.announced;
         this.#resume();
       }
     } finally {
       clearInterval(watching);
+      this.#goOn = undefined;
       stopping.abort('ended');
       await exited.catch(() => undefined);
       await forwards.close();
@@ -177,11 +202,11 @@ export class TestRun {
   }
 
   #watch(): void {
-    if (this.#pause !== undefined) return;
+    if (this.#pause !== undefined || this.isWaiting) return;
     this.#server.instruments.run.heartbeat?.();
     if (performance.now() - this.#heardAtMs > this.#idleMs) this.#stopping.abort('idle');
     if (this.#follower.isLate?.()) this.#stopping.abort('late');
-    const isBeforeFirstTest = this.#checkpoints === undefined && !this.#hasEndedTest && this.#running === undefined;
+    const isBeforeFirstTest = this.#isObserving && !this.#hasEndedTest && this.#running === undefined;
     if (isBeforeFirstTest)
       void findDroppedAdapter().then((dropped) => dropped && this.#stopping.abort(new Error(describeDropped(dropped))));
   }
@@ -198,39 +223,43 @@ export class TestRun {
   #handlers(forwards: PortForwards): Handlers {
     const server = this.#server;
     const stores = this.#stores;
-    const follower = this.#follower;
     const { run, log } = server.instruments;
     return {
-      selecting: (message, pid) => void follower.on?.selecting?.(message, pid),
-      unloaded: (message, pid) => void follower.on?.unloaded?.(message, pid),
+      selecting: (message, pid) => void this.#follower.on?.selecting?.(message, pid),
+      unloaded: (message, pid) => void this.#follower.on?.unloaded?.(message, pid),
       begin: async (message, pid) => {
         if (this.#pause !== undefined && pid !== this.#running?.pid) throw new Error(IN_PARALLEL);
-        this.#running = { test: follower.nameOf?.(message.test) ?? message.test, pid };
-        follower.on?.begin?.(message, pid);
+        this.#running = { test: this.#follower.nameOf?.(message.test) ?? message.test, pid };
+        this.#follower.on?.begin?.(message, pid);
         await stores.applyRowSecurity();
       },
       end: (message, pid) => {
         this.#running = undefined;
         this.#hasEndedTest = true;
-        follower.on?.end?.(message, pid);
+        this.#follower.on?.end?.(message, pid);
       },
+      next: () =>
+        new Promise((resolve) => {
+          this.#goOn = (tests) => resolve({ tests });
+          this.#wake();
+        }),
       share: (message, pid) => {
         if (message.fixture === undefined) this.#fixtures.pop();
         else this.#fixtures.push(message.fixture);
-        follower.on?.share?.(message, pid);
+        this.#follower.on?.share?.(message, pid);
       },
-      login: (message, pid) => stores.login(message).then(() => void follower.on?.login?.(message, pid)),
+      login: (message, pid) => stores.login(message).then(() => void this.#follower.on?.login?.(message, pid)),
       container: stores.renew,
       statements: stores.execute,
-      migrated: async (message, pid) => void (await follower.on?.migrated?.(message, pid)),
+      migrated: async (message, pid) => void (await this.#follower.on?.migrated?.(message, pid)),
       dial: async (message, pid) => {
-        const reply = await follower.dial(message, pid);
+        const reply = await this.#follower.dial(message, pid);
         if (reply.isAllowed) await forwards.onDial(message);
         else this.#retries = { count: this.#retries.count + 1, lastAtMs: performance.now() };
         return reply;
       },
-      program: (message, pid) => follower.program?.(message, pid),
-      write: (message, pid) => follower.write?.(message, pid),
+      program: (message, pid) => this.#follower.program?.(message, pid),
+      write: (message, pid) => this.#follower.write?.(message, pid),
       mark: ({ store }) =>
         this.#checkpoints!.mark(store, this.#running !== undefined && this.#running.test !== this.#lastPaused),
       restore: (message) => this.#checkpoints!.restore(message),
@@ -241,7 +270,7 @@ export class TestRun {
       response: async (message, pid) => {
         const announced = this.#open.get(`${pid} ${message.context}`);
         this.#open.delete(`${pid} ${message.context}`);
-        if (announced !== undefined) await follower.onResponse(announced, message);
+        if (announced !== undefined) await this.#follower.onResponse(announced, message);
       },
       pause: async (message, pid) => {
         if (this.#pause !== undefined) throw new Error(IN_PARALLEL);
@@ -251,7 +280,7 @@ export class TestRun {
           this.#wake();
         });
       },
-      decline: (message, pid) => follower.onDeclined?.(this.#wanted.get(pid)!, message),
+      decline: (message, pid) => this.#follower.onDeclined?.(this.#wanted.get(pid)!, message),
       clock: () => ({ pausedMs: this.#pausedMs + (this.#pause ? performance.now() - this.#pause.sinceMs : 0) }),
       refused: (refusal) => {
         if (refusal.isAfterCases) this.lateRefusal = refusal;
@@ -261,10 +290,10 @@ export class TestRun {
       error: server.onError,
       pglite: (_, pid) => void this.#pidsWithPglite.add(pid),
       swapped: ({ store }, pid) => {
-        follower.on?.swapped?.({ store }, pid);
+        this.#follower.on?.swapped?.({ store }, pid);
         const why = whySwapped(stores.addresses.find(({ name }) => name === store)!.protocol);
         log.leaveOut('SQLite', why);
-        if (this.#checkpoints === undefined) run.tell?.(`The tests use SQLite; ${why}.`, 'detail');
+        if (this.#isObserving) run.tell?.(`The tests use SQLite; ${why}.`, 'detail');
       },
       stop: (stop) => Promise.reject(new Error(describeStop(stop))),
     };

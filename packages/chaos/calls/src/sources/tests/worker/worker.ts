@@ -5,17 +5,21 @@ import type { CaseLog } from '../../../instruments/harness/case-log.ts';
 import { type Instruments, observing, openStores } from '../../../instruments/harness/instruments.ts';
 import { PausedServer } from './server.ts';
 import { type OwnStores, ownStoresOf } from './stores.ts';
+import { type Start, TestProcess } from './test-process.ts';
+import type { Follower } from './test-run.ts';
 
 /** A deployment that runs the command of the tests, once or several times. */
 export class Worker {
   readonly server: PausedServer;
   readonly #retiring = new AbortController();
+  /** Of the last start. */
+  process: TestProcess | undefined;
   #isUsed = false;
 
   /** Leaves no call held and no connection open, however the work ends. */
   static use(run: CaseRun, application: Application, log: CaseLog, work: (worker: Worker) => Promise<void>) {
     const worker = new Worker(run, application, log);
-    const ended = observing(worker.instruments, () => work(worker), true);
+    const ended = observing(worker.instruments, () => work(worker).finally(() => worker.#endProcess()), true);
     return ended.catch((thrown) => (worker.isRetired && !run.signal.aborted ? undefined : Promise.reject(thrown)));
   }
 
@@ -44,11 +48,27 @@ export class Worker {
     return opened;
   }
 
+  /** Ends the process that may still wait, and starts another on fresh stores. */
+  async start(start: Start, follower: (stores: OwnStores) => Follower): Promise<TestProcess> {
+    const stores = await this.freshStores(start.copy);
+    this.process = await TestProcess.start(this.server, stores, start, follower(stores));
+    return this.process;
+  }
+
   /** Each command finds the stores as the first did. @param copy they begin with this data instead */
   async freshStores(copy?: DataCopy): Promise<OwnStores> {
     const { instruments } = this;
+    await this.#endProcess();
     await (this.#isUsed || copy ? deployAnew(instruments, copy) : openStores(instruments));
     this.#isUsed = true;
     return ownStoresOf(instruments.application, instruments.run.cluster);
+  }
+
+  /** Its clean-up decides nothing. One case needs none, since all its files and stores are the run's own. */
+  async #endProcess(): Promise<void> {
+    const { process, instruments } = this;
+    const isQuick = typeof instruments.run.selection === 'object' && process?.isSelfContained;
+    this.process = undefined;
+    await (isQuick ? process.kill() : process?.end())?.catch(() => undefined);
   }
 }
