@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import { type CaseRun, caseEvents, counted, hasVerdict } from '@qflow/core';
+import { type CaseRun, caseEvents, counted, hasVerdict, type Sandbox } from '@qflow/core';
 import type { Application } from '@qflow/systems';
 import { listUnknownWebhooks } from '../../engine/entries/webhooks.ts';
 import { changesSinceVersion, versionOfCode } from '../../instruments/changes/changes.ts';
@@ -22,7 +22,7 @@ import { namesFunction } from './named-functions.ts';
 import { hasSucceeded } from './observation.ts';
 import { type ObservedTests, observeTests, someOf, warningsOfSetUp } from './observe/tests.ts';
 import { TestRequests } from './plan/test-requests.ts';
-import { confine } from './worker/confinement.ts';
+import { confine, hasLeftSandbox } from './worker/confinement.ts';
 import { describeNoSandbox, explainInTests, reasonAfterMiss, WITHOUT_STORE } from './worker/wording.ts';
 import type { Worker } from './worker/worker.ts';
 
@@ -40,6 +40,12 @@ interface Stages {
   readonly rounds: Rounds;
 }
 
+interface Start {
+  readonly startedAtMs: number;
+  /** The folder of the logs, as a user finds it. */
+  readonly logs: string;
+}
+
 /** Tests each path that the project's own tests take. */
 export function testInTests(run: CaseRun, application: Application, selection: Selection): Promise<void> {
   return Pool.use(run, application, async (pool, first) => {
@@ -47,6 +53,7 @@ export function testInTests(run: CaseRun, application: Application, selection: S
     const isOneCase = typeof run.selection === 'object';
     const logs = `the results, in ${selection.suites.join('+')}/tests/deployment/logs`;
     let only = selection.tests ?? [];
+    if (isOneCase && only.length > 0 && (await testInOneProcess(pool, first, selection, { startedAtMs, logs }))) return;
     for (let runs = 1; ; runs++) {
       // One case may need more than its own test: first its file, and then all.
       const mayWiden = isOneCase && only.length > 0;
@@ -65,6 +72,29 @@ export function testInTests(run: CaseRun, application: Application, selection: S
       run.tell?.('These tests do not lead to the case, so the tool looks for it with more tests.');
     }
   }).catch(asAdvice);
+}
+
+/**
+ * The quick way to one case: its tests are observed in the sandbox, and the same process then runs them again, with the pause.
+ * False: the usual way has to decide. A test that runs twice may meet its own rows, so a pass does not count here.
+ */
+async function testInOneProcess(pool: Pool, first: Worker, selection: Selection, start: Start): Promise<boolean> {
+  const { application, run } = first.instruments;
+  const { hosting, requests } = application;
+  if (!hosting.refusesOutside || requests.outside !== undefined || !first.server.isAlone) return false;
+  const sandbox = await run.cluster.openSandbox!({ directory: hosting.directory, sockets: [] });
+  if ('why' in sandbox) return false;
+  const stages = await observe(pool, first, selection, { ...start, runs: 1, sandbox }).catch((thrown) =>
+    run.signal.aborted ? Promise.reject(thrown) : undefined,
+  );
+  if (stages === undefined) return false;
+  const isRerun = first.process?.run.isWaiting === true;
+  await execute(pool, stages);
+  const { ledger, coverage } = stages.work.schedule;
+  const isSure = !isRerun || !ledger.hasRunCase || coverage.results.some(({ outcome }) => outcome === 'failed');
+  if (!isSure || !hasReachedCase(stages)) return false;
+  conclude(first.instruments, stages, selection);
+  return true;
 }
 
 /** Where its path replays and lacks the case, a fix has changed the calls. More tests would not bring it back. */
@@ -108,17 +138,19 @@ async function observe(
   pool: Pool,
   first: Worker,
   selection: Selection,
-  { startedAtMs, runs, logs }: { readonly startedAtMs: number; readonly runs: number; readonly logs: string },
+  { startedAtMs, runs, logs, sandbox }: Start & { readonly runs: number; readonly sandbox?: Sandbox },
 ): Promise<Stages> {
   const { instruments } = first;
   const { run, application } = instruments;
   const given = { only: selection.tests ?? [], startedAtMs };
   const code = versionOfCode(application.hosting.directory);
   const since = selection.changes ? new Since(instruments, selection.changes) : await sinceLastRun(instruments, code);
-  const options = { since, logs, runs, guesses: selection.suites.includes('races') };
+  const options = { since, logs, runs, sandbox, guesses: selection.suites.includes('races') };
   const beganMs = instruments.recorder.nowMs;
   const observed = await pool.whileBusy(first, () => observeTests(first, given, options));
   const { result, outreach, names, observations } = observed;
+  if (sandbox && (observed.whyFailed !== undefined || (await hasLeftSandbox(instruments, outreach))))
+    throw new Error('the tests need more than their sandbox');
   const tests = counted(result.passed + result.failed.length, 'test');
   const writing = observations.filter(({ isRead, statements }) => !isRead && statements.summary !== '');
   const endpoints = new Set(writing.map(({ endpoint }) => endpoint));

@@ -32,6 +32,7 @@ export class Isolation {
   readonly #policies = new Map<string, EgressPolicy>();
   #egresses: readonly Egress[] = [];
   #sandbox: Promise<Sandbox | { readonly why: string }> | undefined;
+  readonly #socketsOfSandboxes: string[] = [];
   #network: Network | undefined;
   #isClosed = false;
 
@@ -75,9 +76,12 @@ export class Isolation {
     return namespace;
   }
 
-  /** @param deployment its folder */
+  /** A request for other sockets replaces the sandbox, in which nothing may run by then. @param deployment its folder */
   openSandbox(request: SandboxRequest, deployment: string): Promise<Sandbox | { readonly why: string }> {
-    this.#sandbox ??= this.#openSandbox(privateFilesOf(request, deployment));
+    const sockets = JSON.stringify(request.sockets);
+    if (this.#sandbox !== undefined && sockets === this.#socketsOfSandboxes.at(-1)) return this.#sandbox;
+    const files = privateFilesOf(request, deployment, this.#socketsOfSandboxes.push(sockets));
+    this.#sandbox = this.#closeSandbox().then(() => this.#openSandbox(files));
     return this.#sandbox;
   }
 
@@ -140,6 +144,13 @@ export class Isolation {
     const namespace = await this.#open(egress.logFile, egress, support);
     await this.policyOf(egress)?.serve(namespace);
     return namespace;
+  }
+
+  async #closeSandbox(): Promise<void> {
+    await this.#sandbox;
+    const namespace = this.#running.get(SANDBOX);
+    this.#running.delete(SANDBOX);
+    await namespace?.close();
   }
 
   async #openSandbox(files: PrivateFilesRequest): Promise<Sandbox | { readonly why: string }> {

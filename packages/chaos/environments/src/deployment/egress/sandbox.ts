@@ -17,11 +17,15 @@ export function sharedEgressOf(all: readonly Egress[]): Egress {
 }
 
 /** @param deployment its folder stays shared, since the tool and the adapters exchange files there */
-export const privateFilesOf = ({ directory, sockets }: SandboxRequest, deployment: string): PrivateFilesRequest => ({
+export const privateFilesOf = (
+  { directory, sockets }: SandboxRequest,
+  deployment: string,
+  number: number,
+): PrivateFilesRequest => ({
   directory,
   writable: [homedir(), tmpdir(), '/var/tmp'],
   shared: [deployment, ...sockets],
-  scratch: join(deployment, 'node-1', 'sandbox'),
+  scratch: join(deployment, 'node-1', `sandbox-${number}`),
 });
 
 const opened = (server: Server): OpenPort => ({

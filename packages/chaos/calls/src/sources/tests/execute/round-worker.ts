@@ -1,14 +1,16 @@
 import type { Message } from '@qflow/adapters';
+import type { DataCopy } from '@qflow/core';
 import { unnamedIn } from '@qflow/systems';
 import { uniq } from 'es-toolkit';
 import type { Subject } from '../../../cases/subject.ts';
 import type { UntestedReason } from '../../../plan/model/untested.ts';
 import type { Observation, Outcome, Replay } from '../observation.ts';
 import { outcomeOf } from '../observe/observer.ts';
+import type { Given } from '../worker/command.ts';
 import type { Confinement } from '../worker/confinement.ts';
 import { isAmongContainers } from '../worker/outreach.ts';
 import type { Pauses } from '../worker/pauses.ts';
-import type { Start, TestProcess } from '../worker/test-process.ts';
+import type { TestProcess } from '../worker/test-process.ts';
 import { type Announced, endpointOf, type Follower } from '../worker/test-run.ts';
 import {
   failedBehindLandlock,
@@ -21,6 +23,9 @@ import {
 import type { Worker } from '../worker/worker.ts';
 import type { PausePlan } from './pause-plan.ts';
 import type { SharedFiles } from './shared-files.ts';
+
+/** The settings of a start, and the data with which its stores begin. */
+type Start = Given & { readonly copy?: DataCopy | undefined };
 
 /** The knowledge that all workers of one round share. */
 export interface Round {
@@ -131,10 +136,11 @@ export class RoundWorker implements Follower {
     }
   }
 
-  async #start(start: Start): Promise<TestProcess> {
+  async #start({ copy, ...given }: Start): Promise<TestProcess> {
     const { closedPorts, sandbox: wanted } = this.#round.confinement;
     const sandbox = wanted && (await this.#worker.sandboxFor(wanted));
-    return this.#worker.start({ ...start, sandbox, closedPorts }, () => this);
+    const stores = await this.#worker.freshStores(copy);
+    return this.#worker.start({ ...given, sandbox, closedPorts, isMigrated: copy !== undefined }, stores, this);
   }
 
   async *#follow(process: TestProcess): AsyncIterable<Subject> {

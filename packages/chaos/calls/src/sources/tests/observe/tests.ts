@@ -1,4 +1,4 @@
-import { caseEvents, groupsOf, type ProgramExit, type TestsResult } from '@qflow/core';
+import { caseEvents, groupsOf, type ProgramExit, type Sandbox, type TestsResult } from '@qflow/core';
 import type { Since } from '../../../instruments/harness/since.ts';
 import { trafficOf } from '../../../instruments/state/dependencies.ts';
 import { idleStoresOf, refuseReplays } from '../../../instruments/visibility/idle-stores.ts';
@@ -46,22 +46,25 @@ interface Options {
   readonly runs: number;
   /** Whether functions that nobody has named may be entries. */
   readonly guesses: boolean;
+  /** The tests run there, and their process then waits in the worker, if it can. */
+  readonly sandbox?: Sandbox | undefined;
 }
 
 /** Runs the command once, without any pause. @throws Error where it shows no request, or calls no database of the run */
 export async function observeTests(
   worker: Worker,
   given: Given,
-  { since, logs, runs, guesses }: Options,
+  { since, logs, runs, guesses, sandbox }: Options,
 ): Promise<ObservedTests> {
   const { application, run, outside, log } = worker.instruments;
   const stores = await worker.freshStores();
   const observer = new Observer(worker.instruments, stores, since);
-  const command = new TestRun(worker.server, stores, observer);
-  const observe = () =>
-    observer.calls.during(command.pauses({ ...given, isObserving: true, watched: since?.watched }).next());
+  const start = { ...given, isObserving: true, watched: since?.watched };
+  const kept = sandbox && (await worker.start({ ...start, sandbox, goesOn: true }, stores, observer));
+  const command = kept?.run ?? new TestRun(worker.server, stores, observer);
+  const observe = () => observer.calls.during((kept?.announced() ?? command.pauses(start)).next());
   // The workers get the answers that the providers give now.
-  await outside.record(observe);
+  await (sandbox ? observe() : outside.record(observe));
 
   const seen = observer.conclude();
   const all = entriesAmong(seen, observer.functionsOfEntries, guesses);

@@ -14,6 +14,7 @@ import { denyingPorts } from '@qflow/adapters';
 import type { SandboxRequest } from '@qflow/core';
 import { socketTable } from '@qflow/host';
 import { runProgram } from '@qflow/host/programs';
+import { unnamedIn } from '@qflow/systems';
 import type { Instruments } from '../../../instruments/harness/instruments.ts';
 import { testsOf } from '../../../instruments/settings.ts';
 import { isAmongContainers, type Outreach, PORTS_OF_SERVERS, portOf } from './outreach.ts';
@@ -81,6 +82,12 @@ export async function confine(instruments: Instruments, outreach: Outreach): Pro
   }
   if (unseen[0] !== undefined) throw new Error(describeUnguarded(...unseen[0], opened.why));
   return { whyNoSandbox: opened.why, isForeign };
+}
+
+/** For tests that were observed in a sandbox: whether they have tried to reach anything beyond it. */
+export async function hasLeftSandbox({ application, run }: Instruments, outreach: Outreach): Promise<boolean> {
+  const refused = await unnamedIn(application, run.cluster);
+  return refused.length + outreach.ofContainers.size > 0 || [...outreach.dialled].some(isPath);
 }
 
 /** The ports on loopback at which other programs listen. Without /proc, only those that the tests have dialled are known. */

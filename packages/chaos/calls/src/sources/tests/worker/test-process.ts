@@ -1,14 +1,8 @@
-import type { DataCopy } from '@qflow/core';
 import type { Given } from './command.ts';
 import { Pauses } from './pauses.ts';
 import type { PausedServer } from './server.ts';
 import { type Checkpoints, type OwnStores, openCheckpoints } from './stores.ts';
 import { type Announced, type Follower, TestRun } from './test-run.ts';
-
-/** The settings of a start, and the data with which its stores begin. */
-export interface Start extends Given {
-  readonly copy?: DataCopy | undefined;
-}
 
 /**
  * One start of the command in a worker. With `goesOn`, pytest and unittest wait after their tests, and run further ones on request.
@@ -19,8 +13,8 @@ export class TestProcess {
   readonly pauses: Pauses;
   /** The tests that it was given before its present ones. */
   readonly earlierTests = new Set<string>();
-  /** It has observed in its sandbox, which has no way to a container engine. */
-  readonly isSelfContained: boolean;
+  /** It has begun in a sandbox without a way to a container engine, so it can leave nothing behind. */
+  readonly #isSelfContained: boolean;
   readonly #server: PausedServer;
   readonly #checkpoints: Checkpoints;
   readonly #steps: ReturnType<TestRun['pauses']>;
@@ -29,10 +23,10 @@ export class TestProcess {
   #tests: readonly string[];
   #closed: Promise<void> | undefined;
 
-  static async start(server: PausedServer, stores: OwnStores, { copy, ...given }: Start, follower: Follower) {
+  static async start(server: PausedServer, stores: OwnStores, given: Given, follower: Follower) {
     const { application, run } = server.instruments;
     const checkpoints = await openCheckpoints(application, run.cluster);
-    return new TestProcess(server, stores, checkpoints, { ...given, isMigrated: copy !== undefined }, follower);
+    return new TestProcess(server, stores, checkpoints, given, follower);
   }
 
   private constructor(
@@ -45,7 +39,7 @@ export class TestProcess {
     const { chosen } = given;
     this.run = new TestRun(server, stores, follower, checkpoints);
     this.pauses = new Pauses(server, checkpoints);
-    this.isSelfContained = given.isObserving === true;
+    this.#isSelfContained = given.isObserving === true;
     this.#server = server;
     this.#checkpoints = checkpoints;
     this.#steps = this.run.pauses(given);
@@ -73,18 +67,20 @@ export class TestProcess {
         yield step.value;
       for (const { what, why } of this.#checkpoints.timeline.leftOut) this.#server.instruments.log.leaveOut(what, why);
     } finally {
-      if (!this.run.isWaiting) await this.kill();
+      if (!this.run.isWaiting) await this.#kill();
     }
   }
 
   /** Lets one that waits clean up, as after its last test. */
   async end(): Promise<void> {
-    if (this.run.isWaiting) this.run.goOn([]);
-    await this.announced().next();
-    await this.kill();
+    if (this.run.isWaiting && !this.#isSelfContained) {
+      this.run.goOn([]);
+      await this.announced().next();
+    }
+    await this.#kill();
   }
 
-  async kill(): Promise<void> {
+  async #kill(): Promise<void> {
     await this.#steps.return(undefined).finally(() => (this.#closed ??= this.#checkpoints.timeline.close()));
   }
 }

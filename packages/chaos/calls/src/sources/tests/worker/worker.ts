@@ -3,9 +3,10 @@ import type { Application } from '@qflow/systems';
 import { deployAnew } from '../../../engine/origins/deployment.ts';
 import type { CaseLog } from '../../../instruments/harness/case-log.ts';
 import { type Instruments, observing, openStores } from '../../../instruments/harness/instruments.ts';
+import type { Given } from './command.ts';
 import { PausedServer } from './server.ts';
 import { type OwnStores, ownStoresOf } from './stores.ts';
-import { type Start, TestProcess } from './test-process.ts';
+import { TestProcess } from './test-process.ts';
 import type { Follower } from './test-run.ts';
 
 /** A deployment that runs the command of the tests, once or several times. */
@@ -48,14 +49,13 @@ export class Worker {
     return opened;
   }
 
-  /** Ends the process that may still wait, and starts another on fresh stores. */
-  async start(start: Start, follower: (stores: OwnStores) => Follower): Promise<TestProcess> {
-    const stores = await this.freshStores(start.copy);
-    this.process = await TestProcess.start(this.server, stores, start, follower(stores));
+  /** @param stores those of `freshStores` */
+  async start(given: Given, stores: OwnStores, follower: Follower): Promise<TestProcess> {
+    this.process = await TestProcess.start(this.server, stores, given, follower);
     return this.process;
   }
 
-  /** Each command finds the stores as the first did. @param copy they begin with this data instead */
+  /** Ends the process that may still wait. Each command finds the stores as the first did. @param copy they begin with this data instead */
   async freshStores(copy?: DataCopy): Promise<OwnStores> {
     const { instruments } = this;
     await this.#endProcess();
@@ -64,11 +64,10 @@ export class Worker {
     return ownStoresOf(instruments.application, instruments.run.cluster);
   }
 
-  /** Its clean-up decides nothing. One case needs none, since all its files and stores are the run's own. */
+  /** Its clean-up decides nothing. */
   async #endProcess(): Promise<void> {
-    const { process, instruments } = this;
-    const isQuick = typeof instruments.run.selection === 'object' && process?.isSelfContained;
+    const { process } = this;
     this.process = undefined;
-    await (isQuick ? process.kill() : process?.end())?.catch(() => undefined);
+    await process?.end().catch(() => undefined);
   }
 }
