@@ -111,6 +111,8 @@ export interface TapReading {
   readonly hasGaps: boolean;
   /** Deliveries on live connections that await an ack or a nack. */
   readonly unacknowledged?: number;
+  /** The number of live connections. */
+  readonly connections?: number;
   /** New connections that the present `disconnect` has turned away. */
   readonly refused?: number;
 }

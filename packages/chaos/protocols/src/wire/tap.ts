@@ -41,6 +41,7 @@ export class Tap {
       inTransaction: connections.flatMap((one) => one.transactions()),
       isQueuedBehind: connections.some((one) => one.isQueuedBehind),
       unacknowledged: connections.reduce((sum, one) => sum + one.unacknowledged, 0),
+      connections: this.#connections.size,
       refused: this.#refused,
       ...this.#recorder.take(),
     };

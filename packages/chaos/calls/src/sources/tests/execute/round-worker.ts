@@ -1,11 +1,10 @@
 import type { Message } from '@qflow/adapters';
-import type { DataCopy } from '@qflow/core';
 import { unnamedIn } from '@qflow/systems';
 import { uniq } from 'es-toolkit';
 import type { Subject } from '../../../cases/subject.ts';
 import type { UntestedReason } from '../../../plan/model/untested.ts';
 import type { Observation, Outcome, Replay } from '../observation.ts';
-import { outcomeOf } from '../observe/observer.ts';
+import { type MigratedCopy, outcomeOf } from '../observe/observer.ts';
 import type { Given } from '../worker/command.ts';
 import type { Confinement } from '../worker/confinement.ts';
 import { isAmongContainers } from '../worker/outreach.ts';
@@ -25,7 +24,7 @@ import type { PausePlan } from './pause-plan.ts';
 import type { SharedFiles } from './shared-files.ts';
 
 /** The settings of a start, and the data with which its stores begin. */
-type Start = Given & { readonly copy?: DataCopy | undefined };
+type Start = Given & { readonly copy?: MigratedCopy | undefined };
 
 /** The knowledge that all workers of one round share. */
 export interface Round {
@@ -139,8 +138,8 @@ export class RoundWorker implements Follower {
   async #start({ copy, ...given }: Start): Promise<TestProcess> {
     const { closedPorts, sandbox: wanted } = this.#round.confinement;
     const sandbox = wanted && (await this.#worker.sandboxFor(wanted));
-    const stores = await this.#worker.freshStores(copy);
-    return this.#worker.start({ ...given, sandbox, closedPorts, isMigrated: copy !== undefined }, stores, this);
+    const stores = await this.#worker.freshStores(copy?.data);
+    return this.#worker.start({ ...given, sandbox, closedPorts, isMigrated: copy?.isOfDjango }, stores, this);
   }
 
   async *#follow(process: TestProcess): AsyncIterable<Subject> {

@@ -65,6 +65,7 @@ export class Rounds {
   readonly #tell: (line: string) => void;
   readonly #doubts = new Map<string, UntestedReason>();
   readonly #confinement: Confinement;
+  #copy: ObservedTests['copy'];
   /** Where pauses break the later tests of a process, a command with fewer tests wastes less. */
   #mostPausePlans = Number.POSITIVE_INFINITY;
 
@@ -78,6 +79,7 @@ export class Rounds {
     this.#pool = pool;
     this.#observed = observed;
     this.#given = given;
+    this.#copy = observed.copy;
     this.#attempts = new Attempts(
       observed.tests,
       observed.observations.every(({ mayWriteLate }) => !mayWriteLate),
@@ -143,7 +145,7 @@ export class Rounds {
   }
 
   #subjectsOf(roundWorker: RoundWorker, share: readonly PausePlan[], way: Way, work: Work, isOneByOne: boolean) {
-    const { copy } = this.#observed;
+    const copy = this.#copy;
     const carriers = share.map(({ carrier }) => carrier);
     const chosen = this.#attempts.chosenFor([...carriers, ...(way.isWarm ? work.carriers : [])], way.company);
     // The last way repeats all conditions of the observed run.
@@ -174,6 +176,12 @@ export class Rounds {
   #review(shares: readonly (readonly PausePlan[])[], roundWorkers: readonly RoundWorker[], way: Way, work: Work): void {
     const isReached = ({ key }: Observation): boolean => roundWorkers.some(({ reached }) => reached.has(key));
     const advanced = new Map<PausePlan['carrier'], boolean>();
+    // A set-up that fails on migrated stores keeps every test from its stops.
+    if (this.#copy?.isOfDjango === false && roundWorkers.every(({ reached }) => reached.size === 0)) {
+      this.#copy = undefined;
+      this.#attempts.mayBeWarm = false;
+      return;
+    }
     if (way.isWarm) {
       if (roundWorkers.some(({ hasRunnerEnded }) => hasRunnerEnded)) this.#attempts.mayBeWarm = false;
       const missed = shares.flat().filter(({ stops }) => !stops.every(isReached));

@@ -1,5 +1,6 @@
-import type { CallTap, RunClock } from '@qflow/core';
+import type { CallTap, RunClock, TapReading } from '@qflow/core';
 import type { Statement } from '../../../instruments/trace/statement.ts';
+import { Migrations } from './migrations.ts';
 import { StatementTable } from './statements.ts';
 import { Uncommitted } from './uncommitted.ts';
 
@@ -12,6 +13,7 @@ export class CallLog {
   readonly uncommitted = new Uncommitted<Statement[] | undefined>();
   /** The number of durable calls, by the same lists. */
   readonly commits = new WeakMap<readonly Statement[], number>();
+  readonly #migrations = new Migrations();
   hasMissedTable = false;
   /** The proxies have dropped calls, since too many came between two readings. */
   hasGaps = false;
@@ -40,16 +42,24 @@ export class CallLog {
     await work;
   }
 
-  async #read(): Promise<void> {
-    const { ended, hasGaps } = await this.#tap.read();
+  /** Whether slow migrations have just ended, and no connection would notice a restart of the stores. */
+  async mayCopyStores(): Promise<boolean> {
+    return (await this.#read()).connections === 0 && this.#migrations.areWorthCopy;
+  }
+
+  async #read(): Promise<TapReading> {
+    const reading = await this.#tap.read();
+    const { ended, hasGaps } = reading;
     this.hasGaps ||= hasGaps;
     for (const call of ended) {
       this.hasMissedTable ||= call.error === 'missing-table';
       const { calls } = this.#periods.findLast(({ fromNs }) => fromNs <= call.startNs) ?? {};
       this.uncommitted.note(call, calls);
+      this.#migrations.note(call);
       if (calls && call.isDurable) this.commits.set(calls, (this.commits.get(calls) ?? 0) + 1);
       const statement = calls && this.table.of(call);
       if (statement && !calls.includes(statement)) calls.push(statement);
     }
+    return reading;
   }
 }

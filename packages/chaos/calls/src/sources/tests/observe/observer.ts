@@ -26,6 +26,13 @@ import { CallLog } from './call-log.ts';
 /** The memory of the test process is read after so many tests. */
 const MEMORY_EVERY = 50;
 
+/** The stores after their migrations. */
+export interface MigratedCopy {
+  readonly data: DataCopy;
+  /** Django's adapter has asked for it, and skips the migrations on it. Any other set-up runs once more, and may not bear that. */
+  readonly isOfDjango: boolean;
+}
+
 export interface ObservedTest {
   readonly file: string;
   outcome?: Message<'end'>['outcome'];
@@ -70,8 +77,7 @@ export class Observer implements Follower {
   unloaded: Message<'unloaded'> | undefined;
   /** The protocol of the store that has taken the place of Django's SQLite. */
   inPlaceOfSqlite: string | undefined;
-  /** The stores after Django's migrations. */
-  copy: DataCopy | undefined;
+  copy: MigratedCopy | undefined;
   peakBytes = 0;
   /** A request has run in a transaction of its test, in whose place cases get connections of their own. */
   hasSharedTransaction = false;
@@ -88,6 +94,7 @@ export class Observer implements Follower {
   /** The endpoint of the last write of the present test, whose work may go on. */
   #lastWrite: string | undefined;
   #ended = 0;
+  #hasCopied = false;
 
   constructor(instruments: Instruments, stores: OwnStores, since: Since | undefined) {
     this.calls = new CallLog(instruments.recorder.tap, instruments.run.cluster.clock);
@@ -97,11 +104,15 @@ export class Observer implements Follower {
   }
 
   readonly on: NonNullable<Follower['on']> = {
-    selecting: ({ runner }) => (this.runner = runner),
+    selecting: async ({ runner }) => {
+      this.runner = runner;
+      await this.#copyIfMigrated();
+    },
     unloaded: (message) => (this.unloaded ??= message),
     swapped: ({ store }) =>
       (this.inPlaceOfSqlite = this.#stores.addresses.find(({ name }) => name === store)?.protocol),
-    begin: ({ test, file }, pid) => {
+    begin: async ({ test, file }, pid) => {
+      await this.#copyIfMigrated();
       this.#closeRequest();
       this.#noteFunctions(this.tests.size === 0);
       this.#ofApplication.add(pid);
@@ -120,7 +131,8 @@ export class Observer implements Follower {
       if (this.#ended++ % MEMORY_EVERY === 0) this.peakBytes = Math.max(this.peakBytes, residentBytesOf(pid));
       this.#instruments.run.onCase(`observing: ${counted(this.#ended, 'test')}, ${this.failures.size} failed`, 0, 0);
     },
-    share: ({ fixture }) => {
+    share: async ({ fixture }) => {
+      if (fixture === undefined) await this.#copyIfMigrated();
       this.#openFixtures += fixture === undefined ? -1 : 1;
       this.#collectOutsideRequests();
     },
@@ -129,14 +141,7 @@ export class Observer implements Follower {
       this.#ofApplication.add(pid);
     },
     migrated: async () => {
-      const { run, stores } = this.#instruments;
-      const names = this.#stores.addresses.flatMap(({ name, protocol }) =>
-        /^(postgres|mysql)$/.test(protocol) ? name : [],
-      );
-      await stores.close();
-      this.copy ??= await run.cluster.firstStart?.copy?.(
-        run.cluster.nodes.filter(({ service }) => names.includes(service!)),
-      );
+      if (!this.copy?.isOfDjango) await this.#copyStores(true);
     },
   };
 
@@ -196,6 +201,26 @@ export class Observer implements Follower {
       statements: this.calls.table.setOf(calls),
       commits: this.calls.commits.get(calls) ?? 0,
     }));
+  }
+
+  async #copyIfMigrated(): Promise<void> {
+    const isEarly = !this.#hasCopied && this.#seen.length === 0 && this.#open === undefined;
+    // One case has no use for a copy.
+    if (isEarly && typeof this.#instruments.run.selection !== 'object' && (await this.calls.mayCopyStores()))
+      await this.#copyStores(false);
+  }
+
+  async #copyStores(isOfDjango: boolean): Promise<void> {
+    const { run, stores } = this.#instruments;
+    const names = this.#stores.addresses.flatMap(({ name, protocol }) =>
+      /^(postgres|mysql)$/.test(protocol) ? name : [],
+    );
+    this.#hasCopied = true;
+    await stores.close();
+    const data = await run.cluster.firstStart?.copy?.(
+      run.cluster.nodes.filter(({ service }) => names.includes(service!)),
+    );
+    this.copy = data && { data, isOfDjango };
   }
 
   #collectOutsideRequests(): void {

@@ -225,12 +225,12 @@ export class TestRun {
     const stores = this.#stores;
     const { run, log } = server.instruments;
     return {
-      selecting: (message, pid) => void this.#follower.on?.selecting?.(message, pid),
+      selecting: async (message, pid) => void (await this.#follower.on?.selecting?.(message, pid)),
       unloaded: (message, pid) => void this.#follower.on?.unloaded?.(message, pid),
       begin: async (message, pid) => {
         if (this.#pause !== undefined && pid !== this.#running?.pid) throw new Error(IN_PARALLEL);
         this.#running = { test: this.#follower.nameOf?.(message.test) ?? message.test, pid };
-        this.#follower.on?.begin?.(message, pid);
+        await this.#follower.on?.begin?.(message, pid);
         await stores.applyRowSecurity();
       },
       end: (message, pid) => {
@@ -243,10 +243,10 @@ export class TestRun {
           this.#goOn = (tests) => resolve({ tests });
           this.#wake();
         }),
-      share: (message, pid) => {
+      share: async (message, pid) => {
         if (message.fixture === undefined) this.#fixtures.pop();
         else this.#fixtures.push(message.fixture);
-        this.#follower.on?.share?.(message, pid);
+        await this.#follower.on?.share?.(message, pid);
       },
       login: (message, pid) => stores.login(message).then(() => void this.#follower.on?.login?.(message, pid)),
       container: stores.renew,
