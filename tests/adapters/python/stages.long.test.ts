@@ -22,7 +22,7 @@ async function freePort(): Promise<string> {
   return String(port);
 }
 
-test('fifty equal tests run once, a worker repeats one of them, and `again` runs only that one', async () => {
+test('fifty equal tests run once, a worker repeats one of them, and `again` runs only that one, in its sandbox', async () => {
   const { cwd, run, again } = await stages('-k many');
   const runs = () => readFileSync(join(cwd, 'runs.log'), 'utf8').split('\n').length - 1;
 
@@ -33,7 +33,7 @@ test('fifty equal tests run once, a worker repeats one of them, and `again` runs
   expect(ofWorker.match(/\d+ passed/g)).toEqual(['1 passed']);
 
   const repeated = again(failures[0]!.id);
-  expect([repeated.status, runs()], repeated.said).toEqual([1, 51]);
+  expect([repeated.status, runs()], repeated.said).toEqual([1, 50]);
   expect(repeated.said).toContain('Failed: 1 wrong data');
 });
 

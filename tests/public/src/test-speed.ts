@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { judge } from './judge.ts';
 import { parseTable } from './labels.ts';
+import { withPeakMemory } from './peak-memory.ts';
 import { applications, folder, resultsFolder, runTool, type Variant } from './tool.ts';
 
 const [checkout, rounds = '1'] = process.argv.slice(2);
@@ -10,14 +11,17 @@ const results = resultsFolder('test-speed');
 
 /** @throws Error where a bug is lost, or a failure has no label */
 function measure(name: string, build: Variant) {
-  const { figures, problems } = judge(runTool('ihatemoney', join(results, name), ['--seed=1'], build).result, labels);
+  const { result, peakMb } = withPeakMemory(
+    () => runTool('ihatemoney', join(results, name), ['--seed=1'], build).result,
+  );
+  const { figures, problems } = judge(result, labels);
   if (figures === undefined || problems.length > 0) throw new Error(`${name}: ${problems.join('; ')}`);
   const { durationMs, cases, failures, warnings } = figures;
-  return { durationMs, warnings, cells: [Math.round(durationMs / 1_000), cases, failures.length].join(' | ') };
+  return { durationMs, warnings, cells: [Math.round(durationMs / 1_000), peakMb, cases, failures.length].join(' | ') };
 }
 
-console.log('| round | release: s | cases | failures | this build: s | cases | failures | share |');
-console.log('| --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: |');
+console.log('| round | release: s | MB | cases | failures | this build: s | MB | cases | failures | share |');
+console.log('| --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |');
 for (let round = 1; round <= Number(rounds); round++) {
   const release = measure(`${round}-release`, { checkout: checkout! });
   const own = measure(`${round}-this`, {});

@@ -10,15 +10,11 @@ export interface Raced extends Pick<Interleaving, 'steps' | 'wait'> {
 
 const takesOrFreesLock = ({ shape }: Call): boolean => /\bfor (no key |key )?(update|share)\b|lock/.test(shape);
 
-const isPlainInsert = ({ shape }: Call): boolean =>
-  shape.startsWith('insert into ') && !/\b(select|on conflict|on duplicate)\b/.test(shape);
-
 /**
  * Tells whether a race that has run stands for another hold of its pair, since no conflicting call lies between the two.
  *
- * A runs `select card; insert log; update card; insert receipt; commit`, and B is its duplicate.
- * - Held after `select card`, A has let B run to its end. Nobody sees the row of `insert log` before the commit, and that insert has
- *   succeeded after B. So a hold after it is the same race.
+ * A runs `select card; insert log; update card; insert receipt; commit`, and B changes that card too.
+ * - Held after `select card`, A has let B run to its end. B has not used the table `log`, so a hold after `insert log` is the same race.
  * - Held after `update card`, A has made B wait for its lock. B would wait there during the hold after `insert receipt` too.
  *
  * @param calls those of the held entry without a race
@@ -57,10 +53,9 @@ const isOneTransaction = (calls: readonly Call[]): boolean =>
       traitsOf(protocol).hasTransactions,
   );
 
-/** No read commutes, since a view may hide its tables. MySQL also locks the gaps between rows, where an insert has to wait. */
+/** No read commutes, since a view may hide its tables. Neither do two inserts into one table, since each draws the next id. */
 function commutes(call: Call, others: readonly Call[]): boolean {
   const [table, ...more] = call.touches;
   if (call.kind !== 'write' || table === undefined || more.length > 0) return false;
-  if (isPlainInsert(call) && call.protocol === 'postgres') return true;
   return !others.some(({ touches, writes }) => isAmong(table, [...touches, ...writes]));
 }

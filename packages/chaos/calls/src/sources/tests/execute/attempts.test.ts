@@ -26,6 +26,15 @@ test.each([
   },
 );
 
+test('a test that misses its request in a warm process gets a new one, also without other workers', () => {
+  const attempts = new Attempts(tests, true);
+  expect(attempts.wayOf('opens').isWarm).toBe(true);
+
+  attempts.advance('opens', true, false);
+
+  expect(attempts.wayOf('opens')).toEqual({ company: 'none', isParallel: true });
+});
+
 test('a test gets the earlier tests of its file, and no later one', () => {
   expect(new Attempts(tests).chosenFor(['spends'], 'file')).toEqual({ tests: ['spends', 'opens'], files: ['a'] });
 });
