@@ -126,7 +126,8 @@ def check(host: object, port: object, is_datagram: bool = False) -> None:
 
 def drops(link: Any, address: Any) -> bool:
     """Any datagram may get lost, so a case that drops a metric keeps its verdict."""
-    is_dropped = run.is_worker and is_udp(link) and has_host(link, address) and _is_foreign(address[0], address[1], True)
+    is_of_worker = run.is_worker and is_udp(link)
+    is_dropped = is_of_worker and has_host(link, address) and _is_foreign(address[0], address[1], True)
     if is_dropped and run.is_fork:
         tool.tell("refused", kind="datagram", target=name_of(address))
     return is_dropped

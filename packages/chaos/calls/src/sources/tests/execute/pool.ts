@@ -79,6 +79,11 @@ export class Pool {
     return taken;
   }
 
+  /** A process that waits for further tests still has its ports and files. */
+  async endProcesses(): Promise<void> {
+    await Promise.all([...this.#idle].map((worker) => this.whileBusy(worker, () => worker.endProcess())));
+  }
+
   async whileBusy<Result>(worker: Worker, work: () => Promise<Result>): Promise<Result> {
     this.#idle.delete(worker);
     return work().finally(() => this.#idle.add(worker));

@@ -65,6 +65,8 @@ export class Rounds {
   readonly #tell: (line: string) => void;
   readonly #doubts = new Map<string, UntestedReason>();
   readonly #confinement: Confinement;
+  /** The files of a warm process stay its own from round to round. */
+  #filesOfWarm: SharedFiles | undefined;
   #copy: ObservedTests['copy'];
   /** Where pauses break the later tests of a process, a command with fewer tests wastes less. */
   #mostPausePlans = Number.POSITIVE_INFINITY;
@@ -112,7 +114,8 @@ export class Rounds {
       const shares = isOneByOne ? workers.map(() => pausePlans) : deal(pausePlans, workers.length, hasCases);
       work.schedule.progress.workers = shares.length;
 
-      const round = this.#roundOf(work);
+      if (!way.isWarm) await this.#pool.endProcesses();
+      const round = this.#roundOf(work, way);
       const roundWorkers = shares.map((share, place) => new RoundWorker(workers[place]!, round, share));
       await allOrFirstError(workers.slice(0, shares.length), (worker, place) =>
         this.#runOn(worker, work, () => this.#subjectsOf(roundWorkers[place]!, shares[place]!, way, work, isOneByOne)),
@@ -128,12 +131,15 @@ export class Rounds {
     this.#pool.size = 1;
   }
 
-  #roundOf(work: Work): Round {
+  #roundOf(work: Work, { isWarm }: Way): Round {
+    const files =
+      (isWarm && this.#filesOfWarm) || new SharedFiles((path) => this.useOneWorker(`two workers would change ${path}`));
+    this.#filesOfWarm = isWarm && files;
     return {
       taken: new Set(),
       names: [...this.#observed.tests.keys()],
       isSkipped: work.isSkipped,
-      files: new SharedFiles((path) => this.useOneWorker(`two workers would change ${path}`)),
+      files,
       confinement: this.#confinement,
       doubts: this.#doubts,
       isLate: work.isLate,

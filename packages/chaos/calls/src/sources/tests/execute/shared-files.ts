@@ -4,7 +4,7 @@ import type { Worker } from '../worker/worker.ts';
 const ancestryOf = (path: string): readonly string[] =>
   dirname(path) === path ? [] : [path, ...ancestryOf(dirname(path))];
 
-/** Keeps the workers of one round from changing each other's files, where they have no sandbox. */
+/** Keeps the workers that run at once from changing each other's files, where they have no sandbox. */
 export class SharedFiles {
   readonly #onConflict: (path: string) => void;
   /** The first worker that has changed each path. */

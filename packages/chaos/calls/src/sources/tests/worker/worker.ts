@@ -20,7 +20,7 @@ export class Worker {
   /** Leaves no call held and no connection open, however the work ends. */
   static use(run: CaseRun, application: Application, log: CaseLog, work: (worker: Worker) => Promise<void>) {
     const worker = new Worker(run, application, log);
-    const ended = observing(worker.instruments, () => work(worker).finally(() => worker.#endProcess()), true);
+    const ended = observing(worker.instruments, () => work(worker).finally(() => worker.endProcess()), true);
     return ended.catch((thrown) => (worker.isRetired && !run.signal.aborted ? undefined : Promise.reject(thrown)));
   }
 
@@ -58,14 +58,14 @@ export class Worker {
   /** Ends the process that may still wait. Each command finds the stores as the first did. @param copy they begin with this data instead */
   async freshStores(copy?: DataCopy): Promise<OwnStores> {
     const { instruments } = this;
-    await this.#endProcess();
+    await this.endProcess();
     await (this.#isUsed || copy ? deployAnew(instruments, copy) : openStores(instruments));
     this.#isUsed = true;
     return ownStoresOf(instruments.application, instruments.run.cluster);
   }
 
   /** Its clean-up decides nothing. */
-  async #endProcess(): Promise<void> {
+  async endProcess(): Promise<void> {
     const { process } = this;
     this.process = undefined;
     await process?.end().catch(() => undefined);
