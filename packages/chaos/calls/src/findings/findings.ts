@@ -84,8 +84,12 @@ export class Findings {
     return known !== undefined && lackingDamage(damageOf(occurrence), known.damage!).length === 0;
   }
 
-  /** Whether it is a note that fails no run, and the report would show it with one that has been confirmed. */
+  /**
+   * Whether it is a note that fails no run, and the report would show it with one that has been confirmed.
+   * Only a race in a fork has had its reads by now. Elsewhere these come with the confirmation, and may make a failure of a note.
+   */
   hasConfirmedCause(occurrence: Occurrence): boolean {
+    if (!isRace(occurrence) || !this.#context.sandbox?.forks) return false;
     const meaning = { ...diagnose(occurrence), ...forGate(occurrence) };
     const { baseline, statusOf } = this.#context.run;
     const status = statusOf?.({ ...meaning, id: idOf(occurrence) }) ?? 'warning';
