@@ -26,9 +26,9 @@ def strict():
 def lenient():
     with connect() as db:
         db.execute("insert into orders default values")
+        db.execute("insert into parcels default values")
         with suppress(*[psycopg.Error] if os.environ.get("BUG") == "1" else []):
             db.execute("insert into lines (cents) values (70)")
-        db.execute("insert into parcels default values")
     return {}
 
 
