@@ -1,6 +1,6 @@
 # Model-labelled failures, by application and finding id. README.md explains the labels.
 
-# `.ci/long test-speed` also judges its reference commit by these rows, so some belong to findings that this build only notes.
+# Some rows belong to findings that are only notes.
 ihatemoney:
   serial-order-3b0655c0:
     endpoint: POST /api/projects/{project_id}/members

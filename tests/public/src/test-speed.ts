@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import * as z from 'zod';
 import { judge } from './judge.ts';
 import { parseTable } from './labels.ts';
 import { withPeakMemory } from './peak-memory.ts';
@@ -8,19 +9,26 @@ import { applications, folder, resultsFolder, runTool, type Variant } from './to
 const [checkout, rounds = '1'] = process.argv.slice(2);
 const labels = parseTable(readFileSync(join(folder, 'labels.yaml'), 'utf8'), applications()).ihatemoney!;
 const results = resultsFolder('test-speed');
+const findingsSchema = z.object({ findings: z.array(z.object({ level: z.string() })) });
 
-/** @throws Error where a bug is lost, or a failure has no label */
+/** @throws Error where the run gives no result */
 function measure(name: string, build: Variant) {
   const { result, peakMb } = withPeakMemory(
     () => runTool('ihatemoney', join(results, name), ['--seed=1'], build).result,
   );
   const { figures, problems } = judge(result, labels);
-  if (figures === undefined || problems.length > 0) throw new Error(`${name}: ${problems.join('; ')}`);
-  const { durationMs, cases, failures, warnings } = figures;
-  return { durationMs, warnings, cells: [Math.round(durationMs / 1_000), peakMb, cases, failures.length].join(' | ') };
+  if (figures === undefined) throw new Error(`${name}: ${problems.join('; ')}`);
+  const { durationMs, cases } = figures;
+  const levels = findingsSchema.parse(result).findings.map(({ level }) => level);
+  return {
+    durationMs,
+    levels,
+    problems,
+    cells: [Math.round(durationMs / 1_000), peakMb, cases, levels.length].join(' | '),
+  };
 }
 
-console.log('| round | release: s | MB | cases | failures | this build: s | MB | cases | failures | share |');
+console.log('| round | release: s | MB | cases | findings | this build: s | MB | cases | findings | share |');
 console.log('| --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |');
 for (let round = 1; round <= Number(rounds); round++) {
   const release = measure(`${round}-release`, { checkout: checkout! });
@@ -28,7 +36,10 @@ for (let round = 1; round <= Number(rounds); round++) {
   console.log(
     `| ${round} | ${release.cells} | ${own.cells} | ${Math.round((100 * own.durationMs) / release.durationMs)} % |`,
   );
-  // A server error in a race only warns, and maintainers fix those too.
-  const lost = release.warnings.filter((id) => !own.warnings.includes(id));
-  if (lost.length > 0) throw new Error(`this build has lost the warnings ${lost.join(', ')}`);
+  // A release may give a finding another id, so only this build is held against the labels.
+  const countIn = ({ levels }: typeof own, level: string): number => levels.filter((one) => one === level).length;
+  const lost = [...new Set(release.levels)]
+    .filter((level) => countIn(own, level) < countIn(release, level))
+    .map((level) => `this build has fewer findings of the level ${level}`);
+  if (lost.length + own.problems.length > 0) throw new Error([...lost, ...own.problems].join('; '));
 }
