@@ -1,4 +1,6 @@
-import { readFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { readFileSync, rmSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { copyOf } from '../project.ts';
@@ -30,6 +32,18 @@ test('a test that meets its own rows gets a new process, and its bug is found ag
 
   expect([endpoints, countInWorker(out, 'test session starts')], said).toEqual([verdicts, 2]);
   expect(again(failures[0]!.id).status).toBe(1);
+});
+
+test('`again` takes the usual way where the tests need more than their sandbox', async () => {
+  await using helper = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
+  await once(helper, 'listening');
+  const { cwd, run, again } = await shop({ HELPER: String((helper.address() as AddressInfo).port) });
+  const { failures } = await run('races');
+  rmSync(join(cwd, 'answer.txt'));
+
+  const { status, said } = again(failures[0]!.id);
+
+  expect([status, said.includes('Failed: 1 wrong data')], said).toEqual([1, true]);
 });
 
 test('errors with one handler are one case, and a statement with its own handler keeps its case', async () => {

@@ -1,6 +1,8 @@
 """A tool for migrations in a few lines. With STRICT=1 it refuses a database that has tables."""
 
 import os
+import socket
+from pathlib import Path
 
 import pytest
 from shop import connect
@@ -28,3 +30,12 @@ def cleaned():
     if "LEAKS" not in os.environ:
         with connect() as db:
             db.execute("truncate orders, lines, parcels, members")
+
+
+@pytest.fixture(scope="session", autouse=True)
+def greeted():
+    """With HELPER, the set-up needs a program of the machine, unless an earlier run has left its answer."""
+    answer = Path("answer.txt")
+    if "HELPER" in os.environ and not answer.exists():
+        socket.create_connection(("127.0.0.1", int(os.environ["HELPER"]))).close()
+        answer.touch()
