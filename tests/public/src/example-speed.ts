@@ -22,7 +22,9 @@ function projectWith(name: string, ...packages: readonly string[]): string {
   const cwd = join(place, name);
   cpSync(join(root, 'examples/pytest'), cwd, { recursive: true });
   execFileSync('python3', ['-m', 'venv', '.venv'], { cwd });
-  execFileSync('.venv/bin/pip', ['install', '--quiet', '--requirement', 'requirements.txt', ...packages], { cwd });
+  execFileSync(join(cwd, '.venv/bin/pip'), ['install', '--quiet', '--requirement', 'requirements.txt', ...packages], {
+    cwd,
+  });
   return cwd;
 }
 

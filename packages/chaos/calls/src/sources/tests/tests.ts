@@ -58,9 +58,9 @@ export function testInTests(run: CaseRun, application: Application, selection: S
       // One case may need more than its own test: first its file, and then all.
       const mayWiden = isOneCase && only.length > 0;
       const narrowed = { ...selection, tests: only };
-      const stages = await observe(pool, first, narrowed, { startedAtMs, runs, logs }).catch((thrown) =>
-        mayWiden && !run.signal.aborted ? undefined : Promise.reject(thrown),
-      );
+      const stages = await observe(pool, first, narrowed, { startedAtMs, runs, logs })
+        .then((seen) => plan(pool, first, narrowed, seen))
+        .catch((thrown) => (mayWiden && !run.signal.aborted ? undefined : Promise.reject(thrown)));
       if (stages !== undefined) {
         const { whyFailed } = stages.observed;
         if (whyFailed !== undefined) run.tell?.(`Warning: ${whyFailed}. The cases use the tests that passed.`);
@@ -84,10 +84,12 @@ async function testInOneProcess(pool: Pool, first: Worker, selection: Selection,
   if (!hosting.refusesOutside || requests.outside !== undefined || !first.server.isAlone) return false;
   const sandbox = await run.cluster.openSandbox!({ directory: hosting.directory, sockets: [] });
   if ('why' in sandbox) return false;
-  const stages = await observe(pool, first, selection, { ...start, runs: 1, sandbox }).catch((thrown) =>
+  const seen = await observe(pool, first, selection, { ...start, runs: 1, sandbox }).catch((thrown) =>
     run.signal.aborted ? Promise.reject(thrown) : undefined,
   );
-  if (stages === undefined) return false;
+  if (seen === undefined || seen.observed.whyFailed !== undefined) return false;
+  if (await hasLeftSandbox(first.instruments, seen.observed.outreach)) return false;
+  const stages = await plan(pool, first, selection, seen);
   const isRerun = first.process?.run.isWaiting === true;
   await execute(pool, stages);
   const { ledger, coverage } = stages.work.schedule;
@@ -111,11 +113,8 @@ export function previewTests(
   logs: string,
 ): Promise<Preview> {
   return Pool.use(run, application, async (pool, first) => {
-    const { observed, work, rounds } = await observe(pool, first, selection, {
-      startedAtMs: Date.now(),
-      runs: 1,
-      logs,
-    });
+    const seen = await observe(pool, first, selection, { startedAtMs: Date.now(), runs: 1, logs });
+    const { observed, work, rounds } = await plan(pool, first, selection, seen);
     await rounds.run(work, false);
     const { failed, withoutRequest } = observed.result;
     const { lines } = previewOf(work.planned.observed, work.planned.plan, {
@@ -133,28 +132,37 @@ export function previewTests(
   }).catch(asAdvice);
 }
 
-/** Runs the tests without a pause, tells the outcome, and chooses the requests to replay. */
+/** Runs the tests without a pause. */
 async function observe(
   pool: Pool,
   first: Worker,
   selection: Selection,
   { startedAtMs, runs, logs, sandbox }: Start & { readonly runs: number; readonly sandbox?: Sandbox },
-): Promise<Stages> {
+) {
   const { instruments } = first;
-  const { run, application } = instruments;
+  const { application } = instruments;
   const given = { only: selection.tests ?? [], startedAtMs };
   const code = versionOfCode(application.hosting.directory);
   const since = selection.changes ? new Since(instruments, selection.changes) : await sinceLastRun(instruments, code);
   const options = { since, logs, runs, sandbox, guesses: selection.suites.includes('races') };
   const beganMs = instruments.recorder.nowMs;
   const observed = await pool.whileBusy(first, () => observeTests(first, given, options));
+  return { observed, given, code, since, tookMs: instruments.recorder.nowMs - beganMs };
+}
+
+/** Tells the outcome of the observation, and chooses the requests to replay. */
+async function plan(
+  pool: Pool,
+  { instruments }: Worker,
+  selection: Selection,
+  { observed, given, code, since, tookMs }: Awaited<ReturnType<typeof observe>>,
+): Promise<Stages> {
+  const { run, application } = instruments;
   const { result, outreach, names, observations } = observed;
-  if (sandbox && (observed.whyFailed !== undefined || (await hasLeftSandbox(instruments, outreach))))
-    throw new Error('the tests need more than their sandbox');
   const tests = counted(result.passed + result.failed.length, 'test');
   const writing = observations.filter(({ isRead, statements }) => !isRead && statements.summary !== '');
   const endpoints = new Set(writing.map(({ endpoint }) => endpoint));
-  run.tell?.(describeObserved(tests, instruments.recorder.nowMs - beganMs, endpoints.size));
+  run.tell?.(describeObserved(tests, tookMs, endpoints.size));
   for (const warning of warningsOfSetUp(observed)) run.tell?.(warning);
 
   const confinement = await confine(instruments, outreach);
