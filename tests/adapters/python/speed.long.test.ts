@@ -46,13 +46,10 @@ test('`again` takes the usual way where the tests need more than their sandbox',
   expect([status, said.includes('Failed: 1 wrong data')], said).toEqual([1, true]);
 });
 
-test('errors with one handler are one case, and a statement with its own handler keeps its case', async () => {
-  const { said, endpoints, cases } = await (await shop({ BUG: '1' })).run('calls');
+test('each statement gets its error, since one handler may treat two of them differently', async () => {
+  const { said, endpoints } = await (await shop({ BUG: '1' })).run('calls');
 
-  const errorsOf = (route: string) => cases.filter((name) => name.startsWith(route) && name.includes('error: '));
-  expect(endpoints['POST /lenient'], said).toBe('failed');
-  expect(errorsOf('POST /lenient')).toContainEqual(expect.stringContaining('insert into lines'));
-  expect(errorsOf('POST /strict')).toHaveLength(2);
+  expect([endpoints['POST /lenient'], endpoints['POST /strict']], said).toEqual(['failed', 'passed']);
 });
 
 test.each([

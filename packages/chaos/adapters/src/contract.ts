@@ -144,8 +144,6 @@ export const HEADERS = {
    * A request with this header only asks for that, and gets 200 where it holds.
    */
   idle: 'x-qflow-idle',
-  /** A request to a fork with this header gets 200 and a text that stands for the exception handlers around its open calls, or 409. */
-  handlers: 'x-qflow-handlers',
   /** On a request to a pause with `hasDjango`: it runs as another active user. 0 is the newest. Where there is none, the user stays. */
   user: 'x-qflow-user',
   /** On the call of a task: the id of its message, which each delivery of that message has. */

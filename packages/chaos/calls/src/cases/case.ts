@@ -99,7 +99,7 @@ export interface Case {
   /** Null: its call was not made. */
   attempt(): Promise<Attempt | null>;
   /** Whether a case that has run meanwhile stands for it. */
-  isEquivalent?(): boolean | Promise<boolean>;
+  isEquivalent?(): boolean;
   /** Takes more fault-free samples, before a failure is believed. @param hasMismatch otherwise no mask could explain it */
   relearn?(hasMismatch: boolean): Promise<unknown>;
   /** Takes one more after the failure has repeated, since a value that follows the clock may have moved on. */

@@ -12,7 +12,7 @@ export type Step = CaseStep & {
   readonly call?: Call;
   readonly isTelling?: boolean;
   /** Of a response. */
-  readonly reply?: Pick<Reply, 'code' | 'outcome' | 'hasFailedAfterwards'>;
+  readonly reply?: Pick<Reply, 'code' | 'hasFailedAfterwards'>;
 };
 
 export type CallStep = Step & { readonly call: Call };

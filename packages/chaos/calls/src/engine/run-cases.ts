@@ -84,7 +84,7 @@ export class CaseRunner {
         if (!this.#coverage) log.leaveOut(restOf(ranked, place), why);
         break;
       }
-      if (await this.#isEquivalent(one)) {
+      if (this.#isEquivalent(one)) {
         log.record(caseEvents.equivalent, { id: one.result.id });
         continue;
       }
@@ -101,10 +101,10 @@ export class CaseRunner {
   }
 
   /** Written operations have few cases, and get all that their plan has. */
-  async #isEquivalent(one: Selected & Case): Promise<boolean> {
+  #isEquivalent(one: Selected & Case): boolean {
     const { selection } = this.#instruments.run;
     const isAsked = selection === 'all' || typeof selection === 'object' || one.spec.isAlways;
-    return !isAsked && this.#source.budget?.isBrief === true && (await one.isEquivalent?.()) === true;
+    return !isAsked && this.#source.budget?.isBrief === true && one.isEquivalent?.() === true;
   }
 
   /** Resolves with whether it fails the run. */

@@ -2,17 +2,13 @@ import { priorityOf, type Quota } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import type { Execution } from '../instruments/harness/execution.ts';
 import { withBrokenReads } from './attempts/broken-reads.ts';
-import { once } from './attempts/context.ts';
 import { requestOf } from './attempts/request.ts';
-import { EquivalentErrors } from './faults/equivalent-errors.ts';
 import { faultCase, type Model, modelOf } from './faults/model.ts';
 import { bestFaultAmong, type CallFault, faultsAt, isKill, type PlannedFault } from './faults/plan.ts';
 import { faultWrite, sendWithFault } from './faults/write.ts';
 import type { AtCall, Kind, Outline } from './kind.ts';
 
 export const quotaOfFaults: Quota = { of: 'faults', most: 12 };
-
-const equivalentErrorsOf = once((context) => new EquivalentErrors(context));
 
 export type FaultKind = Kind<AtCall<{ fault: CallFault }>, Model>;
 
@@ -47,17 +43,10 @@ export const callFaults: FaultKind = {
     const { attempt, ...rest } = faultCase(context, model, (faulted) => faultWrite(faulted, point, fault));
     const disturb = (execution: Execution) => sendWithFault(context, execution, point, fault);
     const repeat = { scenario: context.plain.scenario, orders: [[], [0]], disturb };
-    const errors = fault === 'error' && context.sandbox?.forks ? equivalentErrorsOf(context) : undefined;
-    errors?.add(point);
     return {
       ...rest,
       requests: [requestOf(context)],
-      isEquivalent: () => errors?.has(point) ?? false,
-      async attempt() {
-        const found = await withBrokenReads(context, await attempt(), repeat);
-        if (found !== null) errors?.note(point, found);
-        return found;
-      },
+      attempt: async () => withBrokenReads(context, await attempt(), repeat),
     };
   },
 };

@@ -1,7 +1,6 @@
-"""Both routes write an order and its lines in one transaction. With BUG=1, `lenient` swallows the error of one line."""
+"""Both routes write an order and its lines in one transaction. With BUG=1, `lenient` swallows the later errors."""
 
 import os
-from contextlib import suppress
 
 import psycopg
 from flask import Flask
@@ -24,11 +23,16 @@ def strict():
 
 @app.post("/lenient")
 def lenient():
+    has_order = False
     with connect() as db:
-        db.execute("insert into orders default values")
-        db.execute("insert into parcels default values")
-        with suppress(*[psycopg.Error] if os.environ.get("BUG") == "1" else []):
+        try:
+            db.execute("insert into orders default values")
+            has_order = True
+            db.execute("insert into parcels default values")
             db.execute("insert into lines (cents) values (70)")
+        except psycopg.Error:
+            if not has_order or os.environ.get("BUG") != "1":
+                raise
     return {}
 
 

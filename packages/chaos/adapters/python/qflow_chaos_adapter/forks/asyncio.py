@@ -55,10 +55,6 @@ def is_revived() -> bool:
     return _revived is not None
 
 
-def tasks() -> set[Any]:
-    return set() if _revived is None else asyncio.all_tasks(_revived)
-
-
 def has_work() -> bool:
     """Whether the revived loop has a timer, or a task beside that of the paused test."""
 

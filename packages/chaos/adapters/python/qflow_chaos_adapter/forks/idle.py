@@ -17,13 +17,9 @@ def has_other_threads() -> bool:
     return any(thread not in known and not _works_for_a_task(thread) for thread in threading.enumerate())
 
 
-def has_greenlets() -> bool:
-    return any(name in sys.modules for name in _WITH_GREENLETS)
-
-
 def is_idle() -> bool:
     """Called in the thread of a request, beside the one that accepts requests."""
-    if has_greenlets() or _has_children():
+    if any(name in sys.modules for name in _WITH_GREENLETS) or _has_children():
         return False
     loop = sys.modules.get(f"{__package__}.asyncio")
     has_loop = loop is not None and loop.is_revived()

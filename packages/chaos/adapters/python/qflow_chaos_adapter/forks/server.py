@@ -7,7 +7,7 @@ from json import dumps
 from ..hooks.originals import start_new_thread
 from ..tool import serving
 from ..tool.serving import Request, Response, Sender, Served
-from . import descriptors, exceptions, handlers, http, idle
+from . import descriptors, exceptions, http, idle
 
 SenderOf = Callable[[str], Sender]
 
@@ -32,10 +32,6 @@ def _handle(link: socket, sender_of: SenderOf) -> None:
         return
     if "x-qflow-idle" in request.headers:
         http.respond(link, Response(200 if idle.is_idle() else 409, [], b""))
-        return
-    if "x-qflow-handlers" in request.headers:
-        described = handlers.describe()
-        http.respond(link, Response(200, [], described.encode()) if described else Response(409, [], b""))
         return
     served = Served()
     serving.current.set(served)

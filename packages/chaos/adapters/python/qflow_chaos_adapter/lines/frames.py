@@ -30,7 +30,7 @@ def frames_awaiting(task: Any) -> Iterator[FrameType]:
         yield from _waiters_of(task, {task})
 
 
-def outwards(frame: FrameType | None) -> Iterator[FrameType]:
+def _outwards(frame: FrameType | None) -> Iterator[FrameType]:
     while frame is not None:
         yield frame
         frame = frame.f_back
@@ -38,10 +38,10 @@ def outwards(frame: FrameType | None) -> Iterator[FrameType]:
 
 def _across_greenlets() -> Iterator[FrameType]:
     """Async SQLAlchemy sends from a greenlet, whose parent has the application's frames. A hub is no caller."""
-    yield from outwards(sys._getframe())
+    yield from _outwards(sys._getframe())
     parent = sys.modules["greenlet"].getcurrent().parent if sys.modules.get("greenlet") else None
     while parent is not None:
-        frames = list(outwards(parent.gr_frame))
+        frames = list(_outwards(parent.gr_frame))
         if frames and frames[-1].f_globals.get("__name__", "").startswith(_HUBS):
             return
         yield from frames
@@ -83,5 +83,5 @@ def _suspended(awaitable: Any) -> list[FrameType]:
         if (frame := getattr(awaitable, own, None)) is not None:
             # The function of SQLAlchemy's `run_sync` waits in a child greenlet.
             child = frame.f_locals.get("context") if frame.f_code.co_name == "greenlet_spawn" else None
-            return [*_suspended(getattr(awaitable, inner)), *outwards(getattr(child, "gr_frame", None)), frame]
+            return [*_suspended(getattr(awaitable, inner)), *_outwards(getattr(child, "gr_frame", None)), frame]
     return []

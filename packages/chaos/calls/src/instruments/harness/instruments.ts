@@ -30,8 +30,6 @@ export interface Sandbox extends PausedTest {
   readonly forks: boolean;
   /** Takes the place of a restart of processes. */
   restart(): Promise<void>;
-  /** A text that stands for the exception handlers around the call that is held now. Undefined where it cannot tell. */
-  handlers(): Promise<string | undefined>;
   /** Surrounds each request, since its response may tell that no work is left. */
   during(send: () => Promise<HttpResponse | 'timeout' | 'broken'>): ReturnType<typeof send>;
 }

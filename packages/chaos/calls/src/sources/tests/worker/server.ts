@@ -13,7 +13,7 @@ import { nameOfRefusal, reasonAfterRefusal, refusedPart, replacedPart } from './
 
 const RESET_WITHIN_MS = 30_000;
 /** A fork that takes longer to respond is busy. */
-const ANSWER_WITHIN_MS = 1_000;
+const IDLE_WITHIN_MS = 1_000;
 const LONGEST_STACK = 20_000;
 
 /** A paused test, in the place of the server that the engine knows. */
@@ -89,29 +89,16 @@ export class PausedServer implements Sandbox {
   };
 
   async isIdle(): Promise<boolean> {
-    return this.#pause?.tellsIdle === true && this.isAlone && (await this.#ask(HEADERS.idle)) !== undefined;
-  }
-
-  async handlers(): Promise<string | undefined> {
-    return this.forks ? this.#ask(HEADERS.handlers) : undefined;
-  }
-
-  /** Undefined unless the fork responds with 200. */
-  async #ask(header: string): Promise<string | undefined> {
-    const { port, token } = this.#pause!;
+    if (!this.#pause?.tellsIdle || !this.isAlone) return false;
+    const { port, token } = this.#pause;
     const request = {
       method: 'GET',
       url: '/',
-      headers: { [HEADERS.token]: token, [header]: '1' },
+      headers: { [HEADERS.token]: token, [HEADERS.idle]: '1' },
       body: Buffer.alloc(0),
     };
-    const response = await send(
-      { url: `http://127.0.0.1:${port}` },
-      request,
-      ANSWER_WITHIN_MS,
-      this.instruments.run.signal,
-    );
-    return typeof response === 'object' && response.status === 200 ? String(response.body) : undefined;
+    const { signal } = this.instruments.run;
+    return Object(await send({ url: `http://127.0.0.1:${port}` }, request, IDLE_WITHIN_MS, signal)).status === 200;
   }
 
   /** A refusal that only a case meets, such as that of a refund, would pass for a bug. @throws Untested */
