@@ -22,6 +22,8 @@ export interface Subject {
   readonly others?: readonly Subject[];
   /** Shows that the origin restores all that the entry depends on. @throws where its cases would compare nothing */
   verify?(): Promise<void>;
+  /** Whether the first run without a fault shows the same, and so makes `verify` needless. */
+  readonly isVerifiedBy?: ((first: Reference) => boolean) | undefined;
   pairs(plain: Reference, sampler: Sampler): AsyncIterable<Pair>;
   /** The entry, each time with a later one on the same rows. */
   followUps?(): readonly FollowUp[];

@@ -172,13 +172,20 @@ class Engine {
     const all = [];
     for await (const context of profile(this.#instruments, this.#source, subject)) {
       contexts.push(context);
-      for (const kind of this.#kindsFor(subject))
+      for (const kind of this.#kindsFor(subject)) {
+        if (this.#hasOnlyCaseAmong(all, subject)) break;
         if (this.#phaseOf(kind) !== 'last' && (context.subject === subject || kind.dependsOnState))
           all.push(...(await this.#candidatesOf(kind, context)));
+      }
     }
     const selected = this.#select(all, subject);
     const inPhase = (wanted: 'first' | 'kills') => selected.filter(({ phase }) => phase === wanted);
     return { context: contexts[0]!, cases: inPhase('first'), kills: inPhase('kills') };
+  }
+
+  /** Later kinds then need not learn anything. */
+  #hasOnlyCaseAmong(all: readonly Candidate[], subject: Subject): boolean {
+    return typeof this.#instruments.run.selection === 'object' && this.#select(all, subject).length > 0;
   }
 
   async #planLast(kind: Kind, context: Context): Promise<readonly Selected[]> {

@@ -1,6 +1,7 @@
 import type { Subject } from '../cases/subject.ts';
+import { NotServed } from '../instruments/harness/entry.ts';
 import type { Instruments } from '../instruments/harness/instruments.ts';
-import { callsOf, Sampler } from '../instruments/harness/sampler.ts';
+import { callsOf, type Reference, Sampler } from '../instruments/harness/sampler.ts';
 import { hasData } from '../instruments/trace/call.ts';
 import { repeatAfterRewind } from '../instruments/visibility/rewinds.ts';
 import { survey } from '../instruments/visibility/survey.ts';
@@ -15,16 +16,31 @@ import type { Source } from './source.ts';
  * @throws Untested where the source gives each entry a verdict of its own, and NotServed
  */
 export async function* profile(instruments: Instruments, { budget, coverage }: Source, first: Subject) {
-  await first.verify?.();
   const sampler = new Sampler(instruments, budget.sparesReads && !instruments.stores.hasCache, first.noise);
+  const begun = await verified(first, sampler);
   const given = { ...instruments, sampler, budget };
   let verifier: Verifier | undefined;
   for (const subject of [first, ...(first.others ?? [])]) {
-    const plain = await survey(given, subject.scenario, coverage && untested);
+    const plain = await survey(given, subject.scenario, coverage && untested, subject === first ? begun : undefined);
     if (coverage && !callsOf(plain).some(hasData)) throw new Untested({ cause: 'no-call' });
     verifier ??= await Verifier.after(given, plain);
     yield Object.freeze<Context>({ ...given, subject, plain, verifier });
   }
+}
+
+/** Resolves with the reference that has verified the subject, if one has. */
+async function verified(subject: Subject, sampler: Sampler): Promise<Reference | undefined> {
+  if (subject.isVerifiedBy !== undefined) {
+    try {
+      const first = await sampler.reference(subject.scenario, [0], 1);
+      if (subject.isVerifiedBy(first)) return first;
+    } catch (thrown) {
+      // The whole control names the cause.
+      if (!(thrown instanceof NotServed)) throw thrown;
+    }
+  }
+  await subject.verify?.();
+  return undefined;
 }
 
 export function untested(unseen: Unseen): never {

@@ -3,7 +3,7 @@ import { loginOf, QUERY_TIMEOUT_MS } from '../state/store.ts';
 
 export const databaseOf = (url: URL): string => loginOf(url).database || 'postgres';
 
-/** One plain connection. */
+/** One plain connection. Queries that are not awaited one by one leave together. */
 export async function connectTo(url: URL, database = databaseOf(url)): Promise<Client> {
   const { default: pg } = await import('pg');
   const login = loginOf(url);
@@ -12,6 +12,7 @@ export async function connectTo(url: URL, database = databaseOf(url)): Promise<C
     user: login.user || 'postgres',
     database,
     ssl: false,
+    pipeline: true,
     connectionTimeoutMillis: QUERY_TIMEOUT_MS,
     query_timeout: QUERY_TIMEOUT_MS,
   }).on('error', () => undefined);
@@ -19,15 +20,14 @@ export async function connectTo(url: URL, database = databaseOf(url)): Promise<C
   return client;
 }
 
-/** Leaves no transaction open, whatever happens. */
+/** Leaves no transaction open, whatever happens. The first query follows `begin` at once, and fails too if that has failed. */
 export async function inTransaction<Result>(
   client: Client,
   begin: string,
   work: () => Promise<Result>,
 ): Promise<Result> {
   try {
-    await client.query(begin);
-    const result = await work();
+    const [, result] = await Promise.all([client.query(begin), work()]);
     await client.query('commit');
     return result;
   } catch (thrown) {

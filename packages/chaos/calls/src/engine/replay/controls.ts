@@ -6,6 +6,7 @@ import { isListed } from '../../instruments/effects/names.ts';
 import { isSent } from '../../instruments/effects/roles.ts';
 import type { Scenario } from '../../instruments/harness/entry.ts';
 import { Execution } from '../../instruments/harness/execution.ts';
+import { firstSampleOf, type Reference, replyIn } from '../../instruments/harness/sampler.ts';
 import { isSameTable } from '../../instruments/trace/call.ts';
 import type { Write } from '../../plan/model/exchange.ts';
 import { Untested } from '../../plan/model/untested.ts';
@@ -35,11 +36,6 @@ export async function controlReplays(
 ): Promise<void> {
   const { instruments } = recording;
   const { ignore = [] } = instruments.application.requests;
-  // A fork starts with the memory of its test, so only another service could remember a replay.
-  if (instruments.sandbox?.forks && write.calls.every(({ protocol }) => traitsOf(protocol).effect === 'stores')) {
-    const runs = [await replayOf(recording, scenario, write, false)];
-    if (lackingIn(runs, write, recording).length + unrecordedIn(runs, write, recording).length === 0) return;
-  }
   const untouched = async () =>
     (await (await Execution.begin(instruments, scenario)).observe()).filter(({ kind }) => kind === 'read');
   const before = [await untouched(), await untouched()];
@@ -74,6 +70,21 @@ export async function controlReplays(
       'its response does not return with a rewind, as with a clock or a cache in memory, so cases go without it',
     );
   }
+}
+
+/**
+ * A fork starts with the memory of its test, so only another service could remember a replay. Without one, the first reference takes
+ * the place of the controls, if it repeats the write. Undefined where it cannot.
+ */
+export function shortControlOf(recording: Replayable, write: Write): ((first: Reference) => boolean) | undefined {
+  const onlyStores = write.calls.every(({ protocol }) => traitsOf(protocol).effect === 'stores');
+  if (!recording.instruments.sandbox?.forks || !onlyStores) return undefined;
+  return (first) => {
+    const { facts } = firstSampleOf(first);
+    const runs = [{ facts, early: facts }];
+    const differing = [...lackingIn(runs, write, recording), ...unrecordedIn(runs, write, recording)];
+    return replyIn(first).code === write.response.status && differing.length === 0;
+  };
 }
 
 async function replayOf(
@@ -112,7 +123,7 @@ const isInMost = (runs: readonly (readonly Fact[])[], { name }: Line): boolean =
 
 /** The recorded changes that replays do not make. A late job of an earlier request may have fallen into the recording. */
 function lackingIn(
-  runs: readonly Replay[],
+  runs: readonly Pick<Replay, 'facts'>[],
   write: Write,
   { instruments, tablesOfJobs = [] }: Replayable,
 ): readonly Line[] {
@@ -134,7 +145,11 @@ function lackingIn(
 }
 
 /** The numbers that only replays change: the server writes a position of a later moment back from its memory. */
-function unrecordedIn(runs: readonly Replay[], { changes }: Write, { instruments }: Replayable): readonly Line[] {
+function unrecordedIn(
+  runs: readonly Pick<Replay, 'early'>[],
+  { changes }: Write,
+  { instruments }: Replayable,
+): readonly Line[] {
   const { ignore } = instruments.application.requests;
   const recorded = factsOf(changes, instruments.requester.newWords()).filter(({ fields }) => fields.size > 0);
   const all = runs.map(({ early }) => early);

@@ -18,6 +18,8 @@ export interface Replayable {
     Pick<Paths, 'isSkipped'>;
   /** Whether other reads make the changes of this read too. */
   isHabit(read: Exchange): boolean;
+  /** Whether a fork with the present memory has served this request, and has had no work left after it. */
+  hasShownAll?(exchange: Exchange): boolean;
   /** Written in the background while the traffic ran. */
   readonly tablesOfJobs?: readonly string[];
   /** Puts the memory of the application back, before each rewind. */

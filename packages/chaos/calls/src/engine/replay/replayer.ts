@@ -1,6 +1,7 @@
 import { groupsOf, type NonEmpty } from '@qflow/core';
 import { getOrInsert } from '../../instruments/get-or-insert.ts';
 import type { Entry, Origin, Read, State, Written } from '../../instruments/harness/entry.ts';
+import { profileWithoutJobs } from '../../instruments/harness/profile.ts';
 import type { HttpRequest, HttpResponse } from '../../instruments/http/message.ts';
 import { writtenBy } from '../../plan/effects.ts';
 import type { Traffic } from '../../plan/endpoints.ts';
@@ -156,6 +157,8 @@ export class Replayer {
     const { sample, title = name } = paths.nearestTo(exchange) ?? {};
     const usual = traffic.isWrite(exchange) ? exchange.response : (sample?.response ?? SUCCESS);
     const reads = traffic.readsOf(exchange);
+    const isKnown =
+      exchange.before === from.before && traffic.isWrite(exchange) && this.#recording.hasShownAll?.(exchange);
     const given = {
       ...kindOf(invocation),
       name,
@@ -177,6 +180,7 @@ export class Replayer {
       reads: reads.map((read) => this.#comparedReadFrom(read)),
       written: this.#writtenAt(exchange),
       isQuery: exchange.isRead,
+      profile: isKnown ? profileWithoutJobs(exchange) : undefined,
     } as const;
     const accepts = (response: HttpResponse) => acknowledges(usual, verdictOf(response));
     const polled = given.hasJobs && [exchange, ...exchanges].find((one) => one.ids && pollAfter(one, traffic));

@@ -6,7 +6,7 @@ import { hasData, queriesOf } from '../../instruments/trace/call.ts';
 import type { Outline } from '../../kinds/kind.ts';
 import { type Exchange, isSuccess, type Write } from '../../plan/model/exchange.ts';
 import { byRelevance, COPIES, type Copy, followUpsIn, type RequestPair } from '../../plan/request-pairs.ts';
-import { controlReplays } from './controls.ts';
+import { controlReplays, shortControlOf } from './controls.ts';
 import type { Replayable } from './replayable.ts';
 import { Replayer } from './replayer.ts';
 
@@ -53,6 +53,7 @@ export class Subjects {
       allReads: this.#allReads,
       noise: this.#recording.noise,
       verify: () => controlReplays(this.#recording, scenario, sample, this.#dropsReads ? replayer.drop : undefined),
+      isVerifiedBy: shortControlOf(this.#recording, sample),
       async *pairs() {
         yield { names: [name, 'its duplicate'], origin: entry.origin, entries: [entry, entry], held: [0] };
         yield* others();

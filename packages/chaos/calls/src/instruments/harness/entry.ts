@@ -1,5 +1,6 @@
 import type { Json } from '@qflow/checkers';
 import type { Status } from '../effects/status.ts';
+import type { Profile } from './profile.ts';
 import type { Words } from './words.ts';
 
 /**
@@ -73,6 +74,8 @@ interface Recorded extends EntryBase, Repetition {
   readonly written: readonly Written[];
   /** The method says that the entry only reads. */
   readonly isQuery: boolean;
+  /** Present where a replay from the same rows and the same memory has shown all its work. */
+  readonly profile?: Profile | undefined;
 }
 
 export interface RecordedRequest extends Recorded {

@@ -12,7 +12,7 @@ export interface TimedReply {
 }
 
 /** How an operation behaves without a fault. */
-export interface Profile extends TimedReply {
+export interface Profile extends Pick<TimedReply, 'calls' | 'tookMs'> {
   readonly callsOfJobs: readonly Call[];
   /** The calls among them that tell when its jobs are done. */
   readonly jobs: readonly Call[];
@@ -21,6 +21,11 @@ export interface Profile extends TimedReply {
   /** The longest silence before a call of a job, with a margin. */
   readonly quietMs: number;
 }
+
+export const profileWithoutJobs = (
+  { calls, tookMs }: Pick<TimedReply, 'calls' | 'tookMs'>,
+  quietMs: number = WAITS.silence.ms,
+): Profile => ({ calls, tookMs, callsOfJobs: [], jobs: [], quietMs });
 
 export const isJob = ({ isOfJob, isDurable }: Call): boolean => isOfJob && isDurable;
 
@@ -35,7 +40,11 @@ export function causedIn(trace: readonly Call[], respondedMs: number, listensMs:
 }
 
 /** @param lateMs the time that a read has needed to show the write, with a margin */
-export function profileWithJobs(all: readonly TimedReply[], lateMs: number, background: Background): Profile {
+export function profileWithJobs(
+  all: readonly TimedReply[],
+  lateMs: number,
+  background: Background,
+): Profile & TimedReply {
   const common = commonTo(all.map(({ calls }) => calls));
   const callsOfJobs = common.filter(({ isOfJob }) => isOfJob);
   const jobs = callsOfJobs.filter(isJob);

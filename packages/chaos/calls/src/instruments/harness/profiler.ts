@@ -4,7 +4,7 @@ import { WAITS } from '../trace/waits.ts';
 import { type Deferral, type Gate, gatesOf } from './deferral.ts';
 import { type Entry, isRecordedWrite, type Reply } from './entry.ts';
 import type { Learnt } from './learnt.ts';
-import { causedIn, isJob, type Profile, profileWithJobs, type TimedReply } from './profile.ts';
+import { causedIn, isJob, type Profile, profileWithJobs, profileWithoutJobs, type TimedReply } from './profile.ts';
 import { learnQuickJobs } from './quick-jobs.ts';
 
 /** The members of `Requester` that learning needs. */
@@ -33,7 +33,7 @@ export class Profiler {
     this.#deferral = deferral;
   }
 
-  async learn(entry: Entry): Promise<Profile> {
+  async learn(entry: Entry): Promise<Profile & TimedReply> {
     const recorder = this.#recorder;
     const recorded = isRecordedWrite(entry) ? entry : undefined;
     const usualMs = recorded?.hasJobs === false ? WAITS.firstJob.whereNoneWasSeenMs : this.#sender.listensMs;
@@ -48,7 +48,7 @@ export class Profiler {
       const isWatched = recorded === undefined && recorder.background.mayLeaveWork(first.calls);
       if (entry.kind === 'operation' && !isWatched && first.reply.outcome === 'accepted')
         this.#learnt.withoutJobsMs.set(entry.name, listensMs);
-      return { ...first, callsOfJobs: [], jobs: [], quietMs: isWatched ? WAITS.silence.withJobsMs : WAITS.silence.ms };
+      return { ...first, ...profileWithoutJobs(first, isWatched ? WAITS.silence.withJobsMs : undefined) };
     }
     if (!this.gates.has(entry))
       await learnQuickJobs(recorder, this.#deferral, profileWithJobs([first], lateMs, recorder.background), () =>

@@ -6,7 +6,7 @@ import type { Recorder } from '../trace/recorder.ts';
 import { sees, type Timer } from '../trace/timers.ts';
 import { WAITS } from '../trace/waits.ts';
 import type { Deferral, Gate } from './deferral.ts';
-import { type Entry, NotServed, type Reply } from './entry.ts';
+import { type Entry, isRecordedWrite, NotServed, type Reply } from './entry.ts';
 import { ForeignReads } from './foreign-reads.ts';
 import type { Learnt } from './learnt.ts';
 import type { Profile } from './profile.ts';
@@ -32,6 +32,7 @@ export class Requester {
   readonly #issued = new Set<string>();
   readonly #times = new Times();
   readonly #profiles = new Map<Entry, Profile>();
+  readonly #firstReplies = new WeakMap<Entry, Reply>();
   readonly #profiler: Profiler;
   /** Deliveries that a consumer has never acknowledged. */
   #abandoned = 0;
@@ -181,9 +182,23 @@ export class Requester {
 
   /** Learnt at the first call, in states of its own. @throws NotServed */
   async profileOf(entry: Entry): Promise<Profile> {
-    const profile = this.#profiles.get(originalOf(entry)) ?? (await this.#profiler.learn(originalOf(entry)));
+    const original = originalOf(entry);
+    const known = this.#profiles.get(original) ?? (isRecordedWrite(original) ? original.profile : undefined);
+    const profile = known ?? (await this.#learn(original));
+    this.#profiles.set(original, profile);
+    return profile;
+  }
+
+  /** The reply to the use from which a written operation has its profile. @throws NotServed */
+  async firstReplyTo(entry: Entry): Promise<Reply> {
+    await this.profileOf(entry);
+    return this.#firstReplies.get(originalOf(entry))!;
+  }
+
+  async #learn(entry: Entry): Promise<Profile> {
+    const profile = await this.#profiler.learn(entry);
     if (!isServed(profile)) throw new NotServed(profile.reply);
-    this.#profiles.set(originalOf(entry), profile);
+    this.#firstReplies.set(entry, profile.reply);
     return profile;
   }
 

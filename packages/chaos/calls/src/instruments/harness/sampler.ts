@@ -9,6 +9,7 @@ import { type Call, commonTo } from '../trace/call.ts';
 import { type Entry, isAwaited, isRecordedWrite, NotServed, type Reply, type Scenario } from './entry.ts';
 import { Execution, withLanesSwapped } from './execution.ts';
 import type { Instruments } from './instruments.ts';
+import { readsOf } from './reads.ts';
 
 /** A run without a fault, in which each request has ended before the next. */
 export interface Sample {
@@ -66,6 +67,7 @@ export class Sampler {
   readonly #sparesReads: boolean;
   /** Those of the scenarios in which a case has had a difference to grade. */
   readonly #entriesWithReads = new Set<Scenario['entries']>();
+  #hasMaskedReads = false;
   #isOfQuery = false;
 
   /** @param sparesReads a scenario gets no read until one of its cases has a difference to grade */
@@ -80,12 +82,12 @@ export class Sampler {
     return !this.#sparesReads || this.#entriesWithReads.has(entries);
   }
 
-  /** Learns the calls and the effect of one entry. @throws NotServed */
-  async learn(scenario: Scenario): Promise<Reference> {
+  /** Learns the calls and the effect of one entry. @param plain has its runs so far @throws NotServed */
+  async learn(scenario: Scenario, plain: Reference = { scenario, order: [0], samples: [] }): Promise<Reference> {
     const [entry] = scenario.entries;
     this.#isOfQuery = isRecordedWrite(entry) && entry.isQuery;
     if (!this.#sparesReads) await this.#maskEffectsOfReads(scenario);
-    const plain = await this.reference(scenario, [0], this.#instruments.sandbox?.forks ? 2 : 3);
+    await this.#add(plain, (this.#instruments.sandbox?.forks ? 2 : 3) - plain.samples.length);
     await this.#maskSequences(plain);
     return plain;
   }
@@ -129,9 +131,7 @@ export class Sampler {
     const replaced = samples[0]?.lacksReads ? samples.length : 0;
     if (replaced > 0) await this.#beginReads(scenario);
     const isCostly = scenario.origin.isFresh && (samples.length > 0 || order.length === 0);
-    for (let time = 0; time < Math.max(isCostly ? 1 : times, replaced); time++)
-      samples.push(await this.#sample(reference));
-    this.masks.learn(samples.map(({ facts, responses }) => [...facts, ...responses]));
+    await this.#add(reference, Math.max(isCostly ? 1 : times, replaced));
     samples.splice(0, replaced);
   }
 
@@ -180,10 +180,21 @@ export class Sampler {
       );
   }
 
+  async #add(reference: Reference, times: number): Promise<void> {
+    const { samples } = reference;
+    for (let time = 0; time < times; time++) samples.push(await this.#sample(reference));
+    this.masks.learn(samples.map(({ facts, responses }) => [...facts, ...responses]));
+  }
+
   async #beginReads(scenario: Scenario): Promise<void> {
     if (this.sendsReads(scenario)) return;
     this.#entriesWithReads.add(scenario.entries);
-    if (this.#entriesWithReads.size === 1) await this.#maskEffectsOfReads(scenario);
+    // In a fork nothing but a read changes the stores between two looks.
+    const isStill = this.#instruments.sandbox?.hasToldIdle && readsOf(scenario).sent.length === 0;
+    if (!this.#hasMaskedReads && !isStill) {
+      this.#hasMaskedReads = true;
+      await this.#maskEffectsOfReads(scenario);
+    }
     // The reads may excuse the difference, as a new mask would.
     this.masks.version += 1;
   }

@@ -18,18 +18,20 @@ const MOST_FILES = 3;
 
 /**
  * Learns the calls and the effect of one request, and records each write of it that no case can see.
+ * @param begun has the first run without a fault
  * @throws where there is nothing to aim at
  */
 export async function survey(
   context: Sampling,
   scenario: Scenario,
   onUnseen = (unseen: Unseen): void => context.log.record(UNSEEN_EVENT, unseen),
+  begun?: Reference,
 ): Promise<Reference> {
   const { sampler, learnt } = context;
   const { observed, filter } = context.recorder;
   const { version } = observed;
   await observeTicks(context, scenario);
-  let first = await sampler.learn(scenario);
+  let first = await sampler.learn(scenario, begun);
   if (gapsOf(context, first).some(({ cause }) => cause === 'late-store') && !scenario.origin.isRewound) {
     await openStores(context);
     first = await sampler.learn(scenario);

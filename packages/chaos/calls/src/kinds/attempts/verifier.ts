@@ -116,10 +116,11 @@ export class Verifier {
    * @param mayBreakService a plain request has to work after it, also where nothing else went wrong
    */
   checked(attempt: Case['attempt'], mayBreakService: boolean): Case['attempt'] {
-    const { recorder, requester, deferral } = this.#context;
+    const { recorder, requester, deferral, sandbox } = this.#context;
     return this.#sweeps.excusing(async () => {
-      // The leak of a reference is not the doing of this case.
-      if ((await this.#leaks.find()).length > 0) await this.#restart();
+      // The leak of a reference is not the doing of this case. That of a fork ends with the fork.
+      const mayHaveLeak = !(sandbox?.forks && sandbox.isAlone);
+      if (mayHaveLeak && (await this.#leaks.find()).length > 0) await this.#restart();
       requester.foreignReads.trust();
       const found = await attempt().catch(async (thrown) => {
         if (!(thrown instanceof NotServed)) throw thrown;

@@ -21,9 +21,10 @@ interface Race {
   readonly waitsAfter?: number;
   readonly own?: readonly Call[];
   readonly other?: readonly Call[];
+  readonly logs?: readonly string[];
 }
 
-function covers({ at, waitsAfter, own = usual, other = withoutLog }: Race, place: number): boolean {
+function covers({ at, waitsAfter, own = usual, other = withoutLog, logs = [] }: Race, place: number): boolean {
   const fault: Step = { lane: 0, kind: 'fault', text: '' };
   const stepsOf = (lane: 0 | 1, some: readonly Call[]) => callSteps(some, () => lane);
   const holdAt = (one: number) => ({ held: 0, point: usual[one]!, action: 'hold' }) as const;
@@ -39,7 +40,7 @@ function covers({ at, waitsAfter, own = usual, other = withoutLog }: Race, place
       ...stepsOf(1, other.slice(waitsAfter ?? other.length)),
     ],
   };
-  return standsFor(raced, holdAt(place), usual);
+  return standsFor(raced, holdAt(place), usual, logs);
 }
 
 const changed = (place: number, fields: Partial<Call>, all = withoutLog) =>
@@ -53,12 +54,22 @@ test('so is each later hold in a transaction for whose lock the other request wa
   expect(covers({ at: UPDATE, waitsAfter: UPDATE }, RECEIPT)).toBe(true);
 });
 
+test('the later of two such holds stands for the earlier one too', () => {
+  expect(covers({ at: LOG }, READ)).toBe(true);
+  expect(covers({ at: RECEIPT, waitsAfter: UPDATE, logs: ['receipts'] }, UPDATE)).toBe(true);
+});
+
+test('an entry of a change log gets no race of its own, although both requests draw an id', () => {
+  expect(covers({ at: READ, other: usual, logs: ['log'] }, LOG)).toBe(true);
+});
+
 test.each<[string, Race, number]>([
   ['a read may see what the other request has written', { at: READ }, SHOP],
   ['an update takes a lock that the other request needs', { at: SHOP }, UPDATE],
   ['both requests draw an id', { at: READ, other: usual }, LOG],
   ['the commit frees the lock', { at: UPDATE, waitsAfter: UPDATE }, COMMIT],
   ['an earlier hold has no lock yet', { at: UPDATE, waitsAfter: UPDATE }, READ],
+  ['the other request waits for a later lock', { at: RECEIPT, waitsAfter: RECEIPT }, UPDATE],
   ['the insert has met a unique index', { at: READ, own: changed(LOG, { outcome: 'error' }, usual) }, LOG],
   [
     'the other request locks a row that the insert may name',

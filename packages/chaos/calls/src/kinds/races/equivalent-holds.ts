@@ -17,14 +17,19 @@ const takesOrFreesLock = ({ shape }: Call): boolean => /\bfor (no key |key )?(up
  * - Held after `select card`, A has let B run to its end. B has not used the table `log`, so a hold after `insert log` is the same race.
  * - Held after `update card`, A has made B wait for its lock. B would wait there during the hold after `insert receipt` too.
  *
+ * Either of the two holds may have run first.
+ *
  * @param calls those of the held entry without a race
+ * @param logs the tables of change logs. The order of their entries is only a note, so it is worth no race of its own
  */
-export function standsFor(raced: Raced, hold: Hold, calls: readonly Call[]): boolean {
+export function standsFor(raced: Raced, hold: Hold, calls: readonly Call[], logs: readonly string[]): boolean {
   const { steps, wait } = raced;
   if (raced.hold.held !== hold.held || [raced.hold, hold].some(({ action }) => action !== 'hold')) return false;
-  const from = calls.indexOf(raced.hold.point);
-  const to = calls.indexOf(hold.point);
-  if (from < 0 || to <= from || !isOneTransaction(calls.slice(from, to + 1))) return false;
+  const ofRaced = calls.indexOf(raced.hold.point);
+  const ofHold = calls.indexOf(hold.point);
+  const from = Math.min(ofRaced, ofHold);
+  const to = Math.max(ofRaced, ofHold);
+  if (from < 0 || to === from || !isOneTransaction(calls.slice(from, to + 1))) return false;
 
   const callsIn = (some: typeof steps, isHeld: boolean) =>
     some.flatMap(({ call, lane }) => (call !== undefined && (lane === hold.held) === isHeld ? call : []));
@@ -38,10 +43,19 @@ export function standsFor(raced: Raced, hold: Hold, calls: readonly Call[]): boo
     ran[place]?.shape === call.shape && ran[place].outcome === 'ok' && ran[place].isEmpty === call.isEmpty;
   if (!between.every(isAsUsual) || between.some(takesOrFreesLock)) return false;
 
-  if (wait === undefined) return !others.some(takesOrFreesLock) && between.every((call) => commutes(call, others));
+  const areHarmless = between.every((call) => commutes(call, others) || addsTo(logs, call));
+  if (wait === undefined) return !others.some(takesOrFreesLock) && areHarmless;
   const releasedAt = steps.findLastIndex(({ kind }) => kind === 'fault');
-  return wait === 'lock' && !callsIn(steps.slice(0, releasedAt), false).some(({ isDurable }) => isDurable);
+  if (wait !== 'lock' || callsIn(steps.slice(0, releasedAt), false).some(({ isDurable }) => isDurable)) return false;
+  if (ofRaced < ofHold) return true;
+  // The earlier hold needs that lock already, so its own call must have taken it.
+  const [waiting] = callsIn(steps.slice(releasedAt), false);
+  const { writes, isEmpty } = hold.point;
+  return areHarmless && !isEmpty && waiting?.writes.some((table) => isAmong(table, writes)) === true;
 }
+
+const addsTo = (tables: readonly string[], { shape, touches }: Call): boolean =>
+  shape.startsWith('insert ') && touches.length === 1 && isAmong(touches[0]!, tables);
 
 const isOneTransaction = (calls: readonly Call[]): boolean =>
   calls.every(

@@ -3,6 +3,7 @@ import type { Step } from '../../cases/steps.ts';
 import { minorViolation, type Violation } from '../../cases/violation.ts';
 import { isFailure, noiseOf, onlyWarns } from '../../findings/policy.ts';
 import type { Line } from '../../instruments/effects/masks.ts';
+import { tableOf } from '../../instruments/effects/names.ts';
 import { getOrInsert } from '../../instruments/get-or-insert.ts';
 import { type Execution, LETTERS } from '../../instruments/harness/execution.ts';
 import { brief } from '../../instruments/trace/call.ts';
@@ -26,6 +27,12 @@ const rewoundRacesOf = once((context) => new RewoundRaces(context));
 const racedByPair = new WeakMap<Orders, Raced[]>();
 const racedOf = (orders: Orders): Raced[] => getOrInsert(racedByPair, orders, () => []);
 
+/** The change logs that the runs without a race add to. A table under `compare` is none. */
+const logsIn = (orders: Orders): readonly string[] =>
+  orders
+    .expected()
+    .endings.flatMap(({ lines }) => lines.flatMap(({ isLogged, fact }) => (isLogged ? tableOf(fact) : [])));
+
 export function raceOf(context: Context, orders: Orders, hold: Hold): Case {
   const { calls, callsAsSecond, serial, relearn, recheck } = orders;
   const passed = rewoundRacesOf(context).add(serial, (execution) => passesOn(context, execution, orders, hold));
@@ -35,7 +42,7 @@ export function raceOf(context: Context, orders: Orders, hold: Hold): Case {
   return {
     requests: calls.map((own, lane) => caseRequest(context, orders, own, lane)),
     attempt: async () => (await passed()) ?? withBrokenReads(context, await attempt(), repeat),
-    isEquivalent: () => racedOf(orders).some((one) => standsFor(one, hold, calls[hold.held])),
+    isEquivalent: () => racedOf(orders).some((one) => standsFor(one, hold, calls[hold.held], logsIn(orders))),
     callsAsSecond,
     relearn,
     recheck,

@@ -19,7 +19,8 @@ interface Tested {
 
 async function whyApart({ requester, stores, run }: Instruments, plain: Reference, other: Entry) {
   if (run.selection === 'all' || typeof run.selection === 'object') return undefined;
-  const { calls, reply } = await requester.profileOf(other);
+  const { calls } = await requester.profileOf(other);
+  const reply = await requester.firstReplyTo(other);
   if (reply.outcome !== 'accepted' || calls.some(({ mayWrite }) => mayWrite)) return undefined;
   const own = accessOfCalls(callsOf(plain), stores.foreignKeys);
   const conflict = conflictOf(own, accessOfCalls(calls, stores.foreignKeys), REASONS);

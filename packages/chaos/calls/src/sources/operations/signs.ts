@@ -21,7 +21,7 @@ export function watchTrial(context: Instruments, entry: WrittenOperation): () =>
   recorder.listeners.add(note);
   return async () => {
     const firsts = await openSession(run.cluster);
-    const { reply } = await requester.profileOf(entry);
+    const reply = await requester.firstReplyTo(entry);
     await recorder.rest(0);
     recorder.listeners.delete(note);
 
@@ -57,7 +57,8 @@ async function tablesWithOddRow(
   first: Pick<FirstRequest, 'key' | 'value'>,
 ): Promise<readonly string[]> {
   const { requester, stores } = context;
-  const { calls, reply } = await requester.profileOf(entry);
+  const { calls } = await requester.profileOf(entry);
+  const reply = await requester.firstReplyTo(entry);
   const inserts = calls.filter(({ shape }) => /^insert/i.test(shape));
   const counted = inserts.flatMap((insert) => {
     const reads = calls.slice(0, calls.indexOf(insert)).filter(({ kind }) => kind === 'read');

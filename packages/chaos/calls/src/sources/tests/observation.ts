@@ -68,6 +68,8 @@ export interface Replay extends Exchange {
   readonly route: Route | undefined;
   /** The number of rows that the databases had before it. */
   readonly rowsBefore?: number;
+  /** A fresh fork has served it, and has had no work left at its response. */
+  readonly hasEndedIdle?: boolean;
   /** Of a write. It follows from this request alone, so the order of the tests does not change it. */
   readonly effect?: string;
   readonly untestedReason?: UntestedReason;

@@ -1,6 +1,7 @@
-import { createServer, type Server, type Socket } from 'node:net';
+import { once } from 'node:events';
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { resolve } from 'node:path';
-import type { ProcessIdentity } from '@qflow/core';
+import type { OpenPort, ProcessIdentity } from '@qflow/core';
 import { type Channel, channelTo, entryFile, findProgram, sparingOptions, spawnProcess } from '@qflow/host';
 import type { Address } from '../links/gate.ts';
 import { systemPath } from '../linux/system-path.ts';
@@ -23,6 +24,8 @@ export interface Namespace
   listen(address: Address): Promise<Server>;
   /** Leads a connection that this process has accepted, and has not read from, to an address inside. */
   admit(address: Address, socket: Socket): void;
+  /** Opens a port on the tool's loopback that leads to an address inside. The holder accepts there, so this process has no work with it. */
+  openEntrance(address: Address): Promise<OpenPort>;
   /** Runs a program inside as root, with the same pid. @throws Error once the holder has ended */
   enter(program: Program): Program;
   /** Gives a program that has entered its user and its directory back. */
@@ -66,7 +69,7 @@ export async function openNamespace(
   void ended.then((reason) => {
     endReason = reason;
   });
-  events.on('listening', (address: Address) => openEntrance(address, call));
+  events.on('listening', (address: Address) => mirror(address, call));
   const opened = await call('open', egress, files ?? null).catch((error) => close().then(() => Promise.reject(error)));
   const ownUser = isPrivileged ? [] : [`--map-user=${process.getuid?.()}`, `--map-group=${process.getgid?.()}`];
 
@@ -78,6 +81,13 @@ export async function openNamespace(
     unnamed: () => call('unnamed'),
     listen: (address) => call('listen', address),
     admit: (address, socket) => admit(address, socket, call),
+    async openEntrance(address) {
+      const server = createServer((early) => early.resetAndDestroy());
+      await once(server.listen(0, '127.0.0.1'), 'listening');
+      const { port } = server.address() as AddressInfo;
+      await call('openEntrance', address, server).finally(() => server.close());
+      return { port, close: () => void call('closeEntrance', port).catch(() => undefined) };
+    },
     intercept: (port) => call('intercept', port),
     destinationOf: (sourcePort) => call('destinationOf', sourcePort),
     hasListened: (port) => call('hasListened', port),
@@ -95,7 +105,7 @@ function admit(address: Address, socket: Socket, call: Holder['call']): void {
 }
 
 /** Where the port is taken, the holder asks again after its next scan. */
-function openEntrance(address: Address, call: Holder['call']): void {
+function mirror(address: Address, call: Holder['call']): void {
   // Both processes accept until the holder has confirmed.
   const server = createServer({ pauseOnConnect: true }, (socket) => admit(address, socket, call));
   const close = (): void => void server.close();

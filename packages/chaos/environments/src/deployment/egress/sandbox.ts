@@ -1,5 +1,4 @@
-import { once } from 'node:events';
-import { type AddressInfo, createServer, type Server } from 'node:net';
+import type { AddressInfo, Server } from 'node:net';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Egress, OpenPort, Sandbox, SandboxRequest } from '@qflow/core';
@@ -44,9 +43,5 @@ export const sandboxIn = (namespace: Namespace): Sandbox => ({
     leadTo(listener, { host: HOST, port });
     return opened(listener);
   },
-  async openEntrance(port) {
-    const server = createServer({ pauseOnConnect: true }, (socket) => namespace.admit({ host: HOST, port }, socket));
-    await once(server.listen(0, HOST), 'listening');
-    return opened(server);
-  },
+  openEntrance: (port) => namespace.openEntrance({ host: HOST, port }),
 });

@@ -191,6 +191,8 @@ export class Pauses {
         isSkipped: ({ endpoint }) => isSkipped(endpoint),
       },
       isHabit: (read) => isHabit(read as Replay),
+      // Earlier checkpoints belong to earlier pauses.
+      hasShownAll: (one) => (one as Replay).hasEndedIdle === true && one.before >= this.#before,
     };
   }
 

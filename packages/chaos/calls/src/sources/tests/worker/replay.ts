@@ -91,6 +91,7 @@ export async function replayOnce(
     isRead: isQuery(invocation),
     tookMs,
     isAtRest: false,
+    hasEndedIdle: rewinds && server.forks && server.hasToldIdle && !recorder.trace.some(({ isOfJob }) => isOfJob),
     before,
     changes: clipped(changes),
     hasDjango: server.hasDjango,

@@ -23,6 +23,8 @@ let firewall: Firewall | undefined;
 let listening: ReadonlyMap<string, Address> = new Map();
 /** The listeners on the tool's loopback, by the address that they have on both sides. */
 const entrances = new Map<string, Server>();
+/** The listeners there that the tool has asked for, by their ports. */
+const askedEntrances = new Map<number, Server>();
 const refusedPorts = new Set<number>();
 const sparedPorts = new Set<number>();
 /** The ports that get an entrance. Undefined: all. */
@@ -112,6 +114,15 @@ const methods = {
     leadTo(server, address);
     if (listening.has(keyOf(address))) entrances.set(keyOf(address), server);
     else server.close();
+  },
+  /** The same for an address that nothing mirrors, until `closeEntrance`. */
+  openEntrance(address: Address, server: Server): void {
+    leadTo(server, address);
+    askedEntrances.set((server.address() as AddressInfo).port, server);
+  },
+  closeEntrance(port: number): void {
+    askedEntrances.get(port)?.close();
+    askedEntrances.delete(port);
   },
   admit: (address: Address, socket: Socket): void => void forward(socket, address),
   refresh: () => listeners.refresh(),
