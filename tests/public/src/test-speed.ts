@@ -38,7 +38,9 @@ for (let round = 1; round <= Number(rounds); round++) {
   );
   // A release may give a finding another id, so only this build is held against the labels.
   const countIn = ({ levels }: typeof own, level: string): number => levels.filter((one) => one === level).length;
+  // Some notes need a hold that only reorders a change log, and so `--all-cases`.
   const lost = [...new Set(release.levels)]
+    .filter((level) => level !== 'note')
     .filter((level) => countIn(own, level) < countIn(release, level))
     .map((level) => `this build has fewer findings of the level ${level}`);
   if (lost.length + own.problems.length > 0) throw new Error([...lost, ...own.problems].join('; '));

@@ -4,6 +4,7 @@ import { FuseVolume } from '../disks/fuse-volume.ts';
 import type { Closing } from './close-in-reverse.ts';
 import { directoryVolume } from './directory-volume.ts';
 import { Isolation } from './egress/isolation.ts';
+import { tryEgressNamespace } from './egress/try-namespace.ts';
 import { FixedPorts } from './fixed-ports.ts';
 import { jobRunner } from './job.ts';
 import type { Network, OpenNetwork, Program } from './network.ts';
@@ -47,6 +48,8 @@ export async function openInfrastructure(
   const isolation = new Isolation(mark, fixedPorts);
   const runtime: Runtime = isolation.following(fixedPorts.following(openRuntime({ mark, size })));
 
+  // The trial takes a while, and its result is needed only after the stores have their files.
+  if (request.tapsCalls) void tryEgressNamespace();
   const nodes = clusterNodesOf(target, size);
   const names = nodes.map(({ name }) => name);
   closing.add('the fixed ports', async () => fixedPorts.close());

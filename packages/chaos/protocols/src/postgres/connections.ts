@@ -5,6 +5,8 @@ import { connectTo, databaseOf } from './databases.ts';
 const MOST_KEPT = 17;
 /** A command that drops, copies or renames a database locks it, and then waits up to 5 s for its sessions to leave. */
 const WATCH_MS = 200;
+/** While the connections are in use, cases run, and hardly any of those has such a command. */
+const BUSY_WATCH_MS = 1_000;
 const CLAIMED = `select datname from pg_locks join pg_database d on d.oid = objid
   where locktype = 'object' and classid = 'pg_database'::regclass and mode in ('ShareLock', 'AccessExclusiveLock')`;
 const SESSION = `select pg_backend_pid() as pid, current_setting('search_path') as path`;
@@ -20,6 +22,7 @@ export async function openConnections(url: URL, isOwn: boolean) {
   const searchPaths = new Map<string, string>();
   let [isDirect, isClosed, losses] = [false, false, 0];
   let last: Promise<unknown> = Promise.resolve();
+  let usedAtMs = 0;
   let timer: NodeJS.Timeout | undefined;
 
   function inTurn<Result>(task: () => Promise<Result>): Promise<Result> {
@@ -55,6 +58,7 @@ export async function openConnections(url: URL, isOwn: boolean) {
   }
 
   async function use<Result>(database: string, work: Work<Result>): Promise<Result> {
+    usedAtMs = performance.now();
     try {
       return await work(kept.get(database) ?? (await connect(database)));
     } finally {
@@ -82,7 +86,13 @@ export async function openConnections(url: URL, isOwn: boolean) {
   }
 
   function watch(): void {
-    if (!isClosed) timer = setTimeout(() => inTurn(releaseClaimed).then(watch), WATCH_MS).unref();
+    const dueAtMs = performance.now() + BUSY_WATCH_MS;
+    function look(): void {
+      const isBusy = performance.now() < Math.min(usedAtMs + WATCH_MS, dueAtMs);
+      if (isBusy) timer?.refresh();
+      else void inTurn(releaseClaimed).then(watch);
+    }
+    if (!isClosed) timer = setTimeout(look, WATCH_MS).unref();
   }
 
   async function close(): Promise<void> {

@@ -35,3 +35,8 @@ export async function inTransaction<Result>(
     throw thrown;
   }
 }
+
+/** Waits for the queries of one transaction that have left together. After an error the later ones fail too, so the first names the cause. */
+export async function allInOrder(queries: readonly Promise<unknown>[]): Promise<void> {
+  for (const result of await Promise.allSettled(queries)) if (result.status === 'rejected') throw result.reason;
+}

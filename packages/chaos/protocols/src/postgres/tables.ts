@@ -3,7 +3,7 @@ import { checkSizes, MOST_ROWS } from '../state/mirror.ts';
 import { LOCK_TIMEOUT_SECONDS } from '../state/rewinder.ts';
 import { KEYLESS, LARGE_ROWS, QUERY_TIMEOUT_MS, type StoreOptions } from '../state/store.ts';
 import { catalogueOf, noCatalogue } from './catalogue.ts';
-import { inTransaction } from './databases.ts';
+import { allInOrder, inTransaction } from './databases.ts';
 import { followWal } from './wal.ts';
 
 export const OF_USERS = `relnamespace::regnamespace::text !~ '^(pg_|information_schema)'`;
@@ -120,12 +120,12 @@ export function followTables(
       values: [horizon, unchanged],
       ...(isDirect && { name: `rows ${version}` }),
     });
-    for (const row of rows) {
-      const table = tables[row.place]!;
-      if (unchanged.includes(table.file)) continue;
-      for (const [id, json] of row.changed ?? []) mirror.set(table.name, mirrored(table, id), json);
-      await removeDeleted(client, table, row.count);
-    }
+    const read = rows
+      .map((row) => ({ ...row, table: tables[row.place]! }))
+      .filter(({ table }) => !unchanged.includes(table.file));
+    for (const { table, changed } of read)
+      for (const [id, json] of changed ?? []) mirror.set(table.name, mirrored(table, id), json);
+    await allInOrder(read.map(({ table, count }) => removeDeleted(client, table, count)));
     horizon = rows[0].horizon;
   }
 
@@ -133,6 +133,10 @@ export function followTables(
     tables: () => tables,
     catalogue: () => catalogue,
     async refresh(client: Client): Promise<void> {
+      // Most servers have such a database, and it needs no transaction.
+      const isStillEmpty =
+        tables.length === 0 && (await catalogueOf(client, catalogue, { isDirect, isExact })) === catalogue;
+      if (isStillEmpty) return;
       const settled = largeFiles().length > 0 ? await wal.settledPosition(client) : undefined;
       await inTransaction(
         client,

@@ -109,6 +109,11 @@ export class Execution {
     return [...(await this.observeStores()), ...(await this.#read())];
   }
 
+  /** The same, also where its scenario has had no need for reads so far. */
+  async observeWithReads(): Promise<readonly Fact[]> {
+    return [...(await this.observeStores()), ...(await this.#read(true))];
+  }
+
   /** @throws Unanswered, so that no such run becomes a reference */
   async observeStores(): Promise<readonly Fact[]> {
     const { stores, requester, deferral, log } = this.#instruments;
@@ -146,9 +151,9 @@ export class Execution {
     return (await this.#state.removedFiles()).map((file) => this.words.labelled(basename(file)));
   }
 
-  async #read(): Promise<readonly Fact[]> {
+  async #read(isWanted = this.hasReads()): Promise<readonly Fact[]> {
     const { requester, recorder } = this.#instruments;
-    if (!this.hasReads()) return [];
+    if (!isWanted) return [];
     const facts: Fact[] = [];
     for (const { name, isCount, invoke } of [...(this.#state.reads?.() ?? []), ...readsOf(this.#scenario).sent]) {
       const from = recorder.trace.length;

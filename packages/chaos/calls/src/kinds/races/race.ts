@@ -2,6 +2,7 @@ import { type Attempt, type Case, NOTHING } from '../../cases/case.ts';
 import type { Step } from '../../cases/steps.ts';
 import { minorViolation, type Violation } from '../../cases/violation.ts';
 import { isFailure, noiseOf, onlyWarns } from '../../findings/policy.ts';
+import type { Fact } from '../../instruments/effects/facts.ts';
 import type { Line } from '../../instruments/effects/masks.ts';
 import { tableOf } from '../../instruments/effects/names.ts';
 import { getOrInsert } from '../../instruments/get-or-insert.ts';
@@ -36,12 +37,11 @@ const logsIn = (orders: Orders): readonly string[] =>
 export function raceOf(context: Context, orders: Orders, hold: Hold): Case {
   const { calls, callsAsSecond, serial, relearn, recheck } = orders;
   const passed = rewoundRacesOf(context).add(serial, (execution) => passesOn(context, execution, orders, hold));
-  const attempt = context.verifier.checked(() => race(context, orders, hold), false);
   const disturb = (execution: Execution) => raced(context, execution, orders, hold);
   const repeat = { scenario: orders, orders: serial.map(({ order }) => order), disturb };
   return {
     requests: calls.map((own, lane) => caseRequest(context, orders, own, lane)),
-    attempt: async () => (await passed()) ?? withBrokenReads(context, await attempt(), repeat),
+    attempt: async () => (await passed()) ?? withBrokenReads(context, await attemptOf(context, orders, hold), repeat),
     isEquivalent: () => racedOf(orders).some((one) => standsFor(one, hold, calls[hold.held], logsIn(orders))),
     callsAsSecond,
     relearn,
@@ -61,43 +61,109 @@ async function raced(context: Context, execution: Execution, orders: Orders, hol
       'races between two servers',
       `a request waited inside the server, for a lock or a thread${context.sandbox ? '' : '; "nodes: 2" tests beyond that'}`,
     );
-  const expected = orders.expected();
   const calls = steps.flatMap(({ call }: Step) => call ?? []);
-  async function look(): Promise<readonly Violation[]> {
-    const lines = sampler.linesOf(await execution.observe());
+  function judge(facts: readonly Fact[]): readonly Violation[] {
+    const expected = orders.expected();
     const replies = execution.replies.map((reply, lane) =>
       reply && hasYielded(orders.entries, lane, steps, expected) ? { ...reply, outcome: 'refused' as const } : reply,
     );
-    return judgeState({ replies, lines, calls, responses: sampler.linesOf(execution.responses()) }, expected, midJob);
+    const responses = sampler.linesOf(execution.responses());
+    return judgeState({ replies, lines: sampler.linesOf(facts), calls, responses }, expected, midJob);
   }
-  return { steps, expected, look, ofResponses: judgeStatuses(execution, expected, steps) };
+  return {
+    execution,
+    steps,
+    judge,
+    look: async () => judge(await execution.observe()),
+    judgeResponses: () => judgeStatuses(execution, orders.expected(), steps),
+  };
+}
+
+type End = NonNullable<Awaited<ReturnType<typeof raced>>>;
+
+/** A race that has lacked references for its verdict, with all that it has left. */
+interface Kept {
+  readonly end: End;
+  readonly facts: readonly Fact[];
+  readonly need: Need;
 }
 
 /** With one look, and no wait for repairs. */
 async function passesOn(context: Context, execution: Execution, orders: Orders, hold: Hold): Promise<boolean> {
   const found = await context.verifier.checked(async () => {
     const end = await raced(context, execution, orders, hold);
-    return end && { ...NOTHING, violations: end.ofResponses.length > 0 ? end.ofResponses : await end.look() };
+    if (end === null) return null;
+    const ofResponses = end.judgeResponses();
+    return { ...NOTHING, violations: ofResponses.length > 0 ? ofResponses : await end.look() };
   }, false)();
   return found?.violations.length === 0;
 }
 
-async function race(context: Context, orders: Orders, hold: Hold): Promise<Attempt | null> {
-  const { sampler, verifier, requester } = context;
-  const { held, point, action, isBeforeJob } = hold;
+/**
+ * Most references are taken only once a race differs, and they replace the state of that race. But a fork without any work left can
+ * repair nothing. So its end is kept, and judged after those references. Only a failure then needs the race once more.
+ */
+async function attemptOf(context: Context, orders: Orders, hold: Hold): Promise<Attempt | null> {
+  const { verifier } = context;
+  let kept: Kept | undefined;
+  const attempt = await verifier.checked(() => race(context, orders, hold, (one) => (kept = one)), false)();
+  if (kept === undefined) return attempt;
+  const ofState = attempt?.violations.length === 0 ? await judgeKept(context, orders, kept) : undefined;
+  if (ofState !== undefined) return described(context, orders, hold, kept.end, ofState);
+  return verifier.checked(() => race(context, orders, hold), false)();
+}
+
+/** Undefined where the verdict needs the live state, as for a wait or a retry. */
+async function judgeKept(context: Context, orders: Orders, { end, facts, need: first }: Kept) {
+  let violations: readonly Violation[] = [];
+  for (let need: Need | undefined = first; need !== undefined && !orders.has(need);) {
+    await orders.complete(need);
+    violations = end.judge(facts);
+    need = needOf(context, end.execution, violations);
+  }
+  const hasLoser = end.execution.replies.some((reply) => reply?.outcome !== 'accepted');
+  const mayHealByRetry = hasLoser && violations[0]?.rule === 'no-serial-order';
+  return mayHealByRetry || violations.some(isFailure) ? undefined : violations;
+}
+
+/** @param keep takes the end of a race that lacks references, which then has no violation yet */
+async function race(
+  context: Context,
+  orders: Orders,
+  hold: Hold,
+  keep?: (kept: Kept) => void,
+): Promise<Attempt | null> {
+  const { sampler, verifier, sandbox, recorder } = context;
   const execution = await sampler.begin(orders);
   const end = await raced(context, execution, orders, hold);
   if (end === null) return null;
-  const { steps, expected, look, ofResponses } = end;
+  const ofResponses = end.judgeResponses();
   const hangs = ofResponses.some(({ rule }) => rule === 'hang');
-  const atOnce = hangs ? [] : await look();
+  const atOnce = hangs ? [] : await end.look();
   const need = needOf(context, execution, atOnce);
   if (need !== undefined && !orders.has(need)) {
+    if (keep !== undefined && sandbox?.forks && ofResponses.length === 0 && (await recorder.isOver())) {
+      keep({ end, need, facts: await execution.observeWithReads() });
+      return NOTHING;
+    }
     await orders.complete(need);
     return race(context, orders, hold);
   }
   const ofState =
-    need === undefined ? atOnce : await judgeEnd(verifier, execution, expected, startingWith(atOnce, look));
+    need === undefined
+      ? atOnce
+      : await judgeEnd(verifier, execution, orders.expected(), startingWith(atOnce, end.look));
+  return described(context, orders, hold, end, ofState, ofResponses);
+}
+
+function described(
+  { requester }: Context,
+  orders: Orders,
+  { held, point, action, isBeforeJob }: Hold,
+  { execution, steps }: End,
+  ofState: readonly Violation[],
+  ofResponses: readonly Violation[] = [],
+): Attempt {
   const names = orders.names.map((name, lane) => `${LETTERS[lane]} (${name})`);
   const placeOf = (lane: number) => (requester.servers.length > 1 ? ` at ${requester.servers[lane]!.name}` : '');
   return {
@@ -105,7 +171,7 @@ async function race(context: Context, orders: Orders, hold: Hold): Promise<Attem
     violations: ofState.some(isFailure) ? ofState : [...ofResponses, ...ofState],
     statuses: {
       found: execution.replies.map((reply) => reply?.code),
-      sound: expected.endings.map(({ name, order, replies }) => ({
+      sound: orders.expected().endings.map(({ name, order, replies }) => ({
         name,
         isSerial: order.length === 2,
         statuses: replies.map((reply) => reply?.code),

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Observation } from '../observation.ts';
-import { deal, pausePlanOf } from './pause-plan.ts';
+import { deal, pausePlanOf, withShortEnd } from './pause-plan.ts';
 
 const pausePlansTo = (places: readonly number[]) =>
   places
@@ -32,4 +32,14 @@ test('every worker is offered the last pause plans with cases, so that none ends
     ['test 0', 'test 1', 'test 2'],
     ['test 0', 'test 1', 'test 2'],
   ]);
+});
+
+test.each([
+  [1, [1, 2, 3, 4, 5, 6, 7, 8, 9]],
+  [2, [1, 2, 3, 9, 8, 7, 6, 5, 4]],
+  [4, [1, 2, 3, 4, 9, 8, 7, 6, 5]],
+])('%i workers keep the urgent pause plans first, and end with the short ones', (workers, expected) => {
+  const queue = pausePlansTo([1, 2, 3, 4, 5, 6, 7, 8, 9]).map((one, at) => ({ ...one, expectedMs: () => at + 1 }));
+
+  expect(withShortEnd(queue, workers).map((one) => one.expectedMs?.())).toEqual(expected);
 });

@@ -1,8 +1,12 @@
 import { groupsOf, type NonEmpty } from '@qflow/core';
+import { sortBy } from 'es-toolkit';
 import type { Observation } from '../observation.ts';
 
 /** The last pause plans of a round are offered to every worker, so many for each. The first to come takes one, so all end together. */
 const OFFERED_TO_ALL = 8;
+
+/** So many of the last pause plans of a queue, for each worker, go by their length. */
+const SORTED_AT_END = 3;
 
 /** The pauses in one test that one worker has to make. */
 export interface PausePlan {
@@ -10,12 +14,22 @@ export interface PausePlan {
   readonly carrier: string | undefined;
   /** In their order. */
   readonly stops: NonEmpty<Observation>;
+  /** The time of its cases. Absent where it only has replays. */
+  expectedMs?(): number;
 }
 
 export const pausePlanOf = (stops: NonEmpty<Observation>): PausePlan => {
   const sorted = [...new Set(stops)].sort((one, other) => one.order - other.order) as NonEmpty<Observation>;
   return { carrier: sorted.at(-1)!.carrier, stops: sorted };
 };
+
+/** For a queue that all workers share. Its end has the longest pause plans first, so that no worker begins a long one last. */
+export function withShortEnd(queue: readonly PausePlan[], workers: number): readonly PausePlan[] {
+  // The first pause plan of each worker keeps its place, since it is the most urgent.
+  const from = workers > 1 ? Math.max(workers, queue.length - SORTED_AT_END * workers) : queue.length;
+  const end = queue.slice(from).map((pausePlan) => ({ pausePlan, shortness: -(pausePlan.expectedMs?.() ?? 0) }));
+  return [...queue.slice(0, from), ...sortBy(end, ['shortness']).map(({ pausePlan }) => pausePlan)];
+}
 
 /**
  * Gives the pause plans of each worker. Neighbours stay together, since they share files to load and set-ups.

@@ -15,7 +15,7 @@ import type { Confinement } from '../worker/confinement.ts';
 import type { Worker } from '../worker/worker.ts';
 import { Attempts, type Way } from './attempts.ts';
 import { Batches } from './batches.ts';
-import { deal, type PausePlan } from './pause-plan.ts';
+import { deal, type PausePlan, withShortEnd } from './pause-plan.ts';
 import type { Pool } from './pool.ts';
 import { type Round, RoundWorker } from './round-worker.ts';
 import { SharedFiles } from './shared-files.ts';
@@ -111,7 +111,8 @@ export class Rounds {
         : Math.min(availableParallelism(), Math.ceil(stops / REPLAYS_OF_WORKER));
       const workers = await this.#pool.take(way.isParallel ? useful : 1);
       const isOneByOne = hasCases && way.isWarm === true;
-      const shares = isOneByOne ? workers.map(() => pausePlans) : deal(pausePlans, workers.length, hasCases);
+      const queue = isOneByOne && !Number.isFinite(leftMs) ? withShortEnd(pausePlans, workers.length) : pausePlans;
+      const shares = isOneByOne ? workers.map(() => queue) : deal(pausePlans, workers.length, hasCases);
       work.schedule.progress.workers = shares.length;
 
       if (!way.isWarm) await this.#pool.endProcesses();

@@ -142,11 +142,14 @@ export class TestWork implements Work {
     if (this.#filter.only !== undefined && schedule.ledger.hasRunCase) return [];
     const ofReplays = this.#dueReplays().map((stops) => {
       const all = stops.map((stop) => ({ endpoint: stop.endpoint, risk: this.#requests.riskOf(stop) }));
-      return { stops, ranked: schedule.inOrder(all, (one) => one)[0]! };
+      return { pausePlan: pausePlanOf(stops), ranked: schedule.inOrder(all, (one) => one)[0]! };
     });
     const jobs = this.#hasCases ? this.#dueJobs() : [];
-    const ofJobs = jobs.map((job) => ({ stops: this.#stopsOf(job), ranked: schedule.rankedOf(job) }));
-    return schedule.inOrder([...ofJobs, ...ofReplays], ({ ranked }) => ranked).map(({ stops }) => pausePlanOf(stops));
+    const ofJobs = jobs.map((job) => ({
+      pausePlan: { ...pausePlanOf(this.#stopsOf(job)), expectedMs: () => this.forecastOf(job).ms },
+      ranked: schedule.rankedOf(job),
+    }));
+    return schedule.inOrder([...ofJobs, ...ofReplays], ({ ranked }) => ranked).map(({ pausePlan }) => pausePlan);
   }
 
   /** The requests to replay in this pass, in groups that share a visit to their test. */
