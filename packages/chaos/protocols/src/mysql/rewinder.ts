@@ -11,6 +11,7 @@ import { schemaRewinder } from '../state/schema-rewinder.ts';
 import { followSequences } from '../state/sequences.ts';
 import { saveCounters } from './counters.ts';
 import { inPlainSession, readSchema } from './definitions.ts';
+import { editRows } from './edit.ts';
 import { followTables, isBinary, quoted, type Table } from './tables.ts';
 import { guardTriggers, REWINDING } from './triggers.ts';
 
@@ -139,6 +140,7 @@ export const rewindMysql: OpenRewinder = async (url, mirror) => {
           for (const statement of statements) await run(statement);
         }).catch(explained),
     }),
+    edit: (edits) => editRows(url, tables(), edits),
     saveSequences: () => saveCounters(url),
     close,
   };
