@@ -4,6 +4,7 @@ import { type Entry, type Origin, pathOf, type Read, type Reply, type Scenario }
 import type { Reference, Sampler } from '../instruments/harness/sampler.ts';
 import type { Words } from '../instruments/harness/words.ts';
 import type { Timer } from '../instruments/trace/timers.ts';
+import type { Data } from './data.ts';
 
 /** An entry under test, with all that its source knows to meet it. */
 export interface Subject {
@@ -33,6 +34,10 @@ export interface Subject {
   /** Whether a timer gets its faults with this entry. */
   hasTimer?(timer: Timer, plain: Reference): boolean;
   firstUse?(plain: Reference): Signs;
+  /** Absent where the stores of its origin are not rewound. */
+  data?(): Promise<Data>;
+  /** The entry, each time with an event that another test has sent for a row of the same table. */
+  otherEvents?(): readonly Pair[];
 }
 
 /** The name of a subject in the coverage, and in the names of its cases. */

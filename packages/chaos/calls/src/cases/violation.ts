@@ -159,6 +159,10 @@ export type Violation<Name extends RuleName = RuleName> = {
       readonly brokenRead?: { readonly name: string; readonly status: number };
       /** Without that read it would have been a note. */
       readonly isRaisedByRead?: boolean;
+      /** The change that the tool has made before the case, as in `with dishes.portions set to 2`. */
+      readonly change?: string;
+      /** The tool has deleted a row of this table before the case, and nothing shows that the application can lack that row. */
+      readonly withoutRowOf?: string;
     };
 }[Name];
 

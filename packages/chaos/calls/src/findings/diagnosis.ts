@@ -24,6 +24,12 @@ export function withoutNoise(occurrence: Occurrence): Occurrence {
  * @param uncaught the class of an error that the application has logged with its stack
  */
 export function diagnose(whole: Occurrence, uncaught?: string): Diagnosis {
+  const { change } = whole.violation;
+  const diagnosis = diagnoseDamage(whole, uncaught);
+  return change === undefined ? diagnosis : { ...diagnosis, title: `${diagnosis.title} (${change})` };
+}
+
+function diagnoseDamage(whole: Occurrence, uncaught?: string): Diagnosis {
   if (noiseOf(whole.violation) !== undefined) return ofNoise(whole);
   const occurrence = withoutNoise(whole);
   const rule = ruleOf(occurrence.violation);
@@ -47,6 +53,8 @@ export const summaryOf = (occurrence: Occurrence): string =>
 /** For a note, its reason. For a failure that may be none, the line that would excuse it. */
 export function excuseOf(occurrence: Occurrence): string | undefined {
   const { violation } = occurrence;
+  if (violation.withoutRowOf !== undefined)
+    return `Only a note, since that row of ${violation.withoutRowOf} may always exist. To fail on it, add a test without the row.`;
   if (noiseOf(violation) !== undefined && violation.mismatch !== undefined)
     return `Only a note, since the other data is right. To fail on it, add under "target": compare: ${listOf(noiseAmongRows(violation))}`;
   const ofRule = ruleOf(violation).excuse?.(violation);

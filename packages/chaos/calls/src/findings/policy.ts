@@ -28,6 +28,7 @@ export const breaksRead = (violation: Violation): boolean =>
 
 /** Whether a violation is wrong data or an error, and so fails the run unless `accept` or the baseline file covers it. */
 export function isFailure(violation: Violation): boolean {
+  if (violation.withoutRowOf !== undefined) return false;
   if (breaksRead(violation)) return true;
   return !onlyWarns(violation.rule) && !ruleOf(violation).isNote?.(violation) && noiseOf(violation) === undefined;
 }

@@ -52,5 +52,10 @@ test('every kind plans cases that run alike from their JSON', async () => {
   expect(await outcomesOfAll()).toEqual(usual);
   // No simulated store is rewound. That kind has the specs of `pair-races`.
   // `unsorted-locks` needs a foreign key, which no simulated store has. The tests of pairs run that kind on PostgreSQL.
-  expect([...idle].map(({ name }) => name)).toEqual(['unsorted-locks', 'job-races']);
+  // The kinds that change data or borrow events need recorded requests. `changed-data.long.test.ts` runs them.
+  const ofRecordings = ['limit-races', 'missing-row-races', 'flag-races', 'late-events'];
+  expect([...idle].map(({ name }) => name).filter((name) => !ofRecordings.includes(name))).toEqual([
+    'unsorted-locks',
+    'job-races',
+  ]);
 });

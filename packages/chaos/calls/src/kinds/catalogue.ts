@@ -4,6 +4,7 @@ import { burst } from './burst.ts';
 import { callFaults } from './call-faults.ts';
 import { firstUseFaults } from './first-use-faults.ts';
 import { firstUseRaces } from './first-use-races.ts';
+import { flagRaces } from './flag-races.ts';
 import { heldReads } from './held-reads.ts';
 import { idleConnections } from './idle-connections.ts';
 import { invariant } from './invariant.ts';
@@ -12,6 +13,9 @@ import { jobRaces } from './job-races.ts';
 import { killedStart } from './killed-start.ts';
 import { kills } from './kills.ts';
 import type { Kind } from './kind.ts';
+import { lateEvents } from './late-events.ts';
+import { limitRaces } from './limit-races.ts';
+import { missingRowRaces } from './missing-row-races.ts';
 import { otherItem } from './other-item.ts';
 import { overlappingJobs } from './overlapping-jobs.ts';
 import { pairRaces } from './pair-races.ts';
@@ -33,6 +37,9 @@ export const kinds: readonly Kind[] = [
   invariant,
   pairRaces,
   variantRaces,
+  limitRaces,
+  missingRowRaces,
+  flagRaces,
   unsortedLocks,
   otherItem,
   heldReads,
@@ -46,6 +53,7 @@ export const kinds: readonly Kind[] = [
   readFaults,
   repeat,
   redeliveries,
+  lateEvents,
   timerFaults,
   unansweredCall,
   series,

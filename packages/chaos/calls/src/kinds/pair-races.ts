@@ -6,8 +6,9 @@ import type { Pair } from '../cases/subject.ts';
 import { NotServed } from '../instruments/harness/entry.ts';
 import { callsOf } from '../instruments/harness/sampler.ts';
 import { brief, type Call } from '../instruments/trace/call.ts';
-import type { Context } from './attempts/context.ts';
+import { type Context, once } from './attempts/context.ts';
 import type { AtCall, Kind } from './kind.ts';
+import { notingDamage } from './races/damaged-tables.ts';
 import { type Hold, holdsIn, type PairOutline } from './races/holds.ts';
 import { learnOrders, type Orders } from './races/orders.ts';
 import { raceOf } from './races/race.ts';
@@ -108,6 +109,9 @@ export async function learnPairs(context: Context, pairs: AsyncIterable<Pair> | 
   return all;
 }
 
+/** The pairs of a subject, of which the first is that with its duplicate. */
+export const pairsOf = once((context) => learnPairs(context, context.subject.pairs(context.plain, context.sampler), 1));
+
 export const pairRaces: Kind<RaceSpec, { pairs: readonly Orders[] }> = {
   name: 'pair-races',
   noun: 'races of two requests',
@@ -119,8 +123,8 @@ export const pairRaces: Kind<RaceSpec, { pairs: readonly Orders[] }> = {
   async learn(context) {
     for (const call of callsOf(context.plain).filter(({ hasSeveralStatements }) => hasSeveralStatements))
       context.log.leaveOut(`races between the statements of "${brief(call)}"`, NO_HOLD_FITS);
-    return { pairs: await learnPairs(context, context.subject.pairs(context.plain, context.sampler), 1) };
+    return { pairs: await pairsOf(context) };
   },
   plan: ({ pairs }) => withBest(specsWithOwnRace(pairs)),
-  caseOf: (spec, context, { pairs }) => raceOf(context, pairs[spec.pair]!, spec),
+  caseOf: (spec, context, { pairs }) => notingDamage(pairs[spec.pair]!, raceOf(context, pairs[spec.pair]!, spec)),
 };

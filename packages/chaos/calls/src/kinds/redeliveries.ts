@@ -106,7 +106,7 @@ async function redeliver(context: Context, { usual, later = 'its success' }: Del
   };
 }
 
-async function swap(context: Context, { usual, later }: Delivery): Promise<Attempt> {
+export async function swap(context: Context, { usual, later }: Delivery): Promise<Attempt> {
   const { sampler, verifier } = context;
   const execution = await sampler.begin(usual.scenario);
   const steps = [...(await sendInTurn(context, execution, [1, 0]))];

@@ -1,7 +1,7 @@
 // The contract of `Rewinder`, on real servers.
 import type { CallProtocol } from '@qflow/core';
 import { expect, onTestFinished, test } from 'vitest';
-import { Mirror, readers, verifyOwnership } from '../readers/index.ts';
+import { Mirror, type RowEdit, readers, verifyOwnership } from '../readers/index.ts';
 import { host } from '../testing/servers.ts';
 import { link, read, server } from './link.ts';
 
@@ -86,6 +86,36 @@ export function rewinderCompliance({ protocol, database, execute, stories }: Sub
 
   const speaksSql = Object.keys(sqlStories).every((name) => name in stories);
   if (!speaksSql) return checkpoint;
+
+  test('an edit changes its rows, unless a constraint refuses one of them', async () => {
+    await execute(`create table crates (name varchar(9) primary key, apples int check (apples >= 0));
+      create table labels (id int primary key, crate varchar(9), foreign key (crate) references crates (name));
+      insert into crates values ('é'' 1', 10), ('b', 20); insert into labels values (1, 'b')`);
+    const mirror = new Mirror();
+    const own = await verifyOwnership(protocol, url(), { folders: [server.folder] });
+    const { refresh, restore, edit, close } = await own.openRewinder(mirror);
+    onTestFinished(close);
+    await refresh();
+    const table = mirror.tables.find((name) => name.endsWith('crates'))!;
+    const keyOf = (apples: RegExp) => [...mirror.rowsOf(table)].find(([, row]) => apples.test(row))![0];
+    const free = { table, key: keyOf(/,10\)?$/) };
+    const labelled = { table, key: keyOf(/,20\)?$/) };
+    const changesAfter = async (...edits: readonly RowEdit[]) => {
+      mirror.forgetChanges();
+      const isDone = await edit!(edits);
+      await refresh();
+      return [isDone, ...mirror.changes().map(({ after }) => after?.match(/,(\d+)\)?$/)?.[1])];
+    };
+
+    expect(await changesAfter({ ...free, cells: { apples: '2' } })).toEqual([true, '2']);
+    // A rewind turns foreign keys off in its session.
+    await restore(mirror.changes().map((change) => ({ ...change, before: change.after, after: change.before })), Date.now());
+    await refresh();
+    expect(await changesAfter(free, labelled)).toEqual([false]);
+    expect(await changesAfter({ ...free, cells: { apples: '-1' } })).toEqual([false]);
+    expect(await changesAfter(free)).toEqual([true, undefined]);
+    expect(await changesAfter(free)).toEqual([false]);
+  });
 
   test('a rewind gives up behind a lock, and leaves no transaction of its own', async () => {
     await execute('create table doors (id int primary key)');

@@ -17,5 +17,9 @@ const meanings: Readonly<Record<number, Status['meaning']>> = {
 /** @param code 0 without a response */
 export function httpStatus(code: number, isTimeout = false): Status {
   const ofClass = code < 300 ? 'ok' : code < 400 ? 'elsewhere' : code < 500 ? 'invalid' : 'error';
-  return { code, meaning: isTimeout ? 'timeout' : (meanings[code] ?? ofClass) };
+  return {
+    code,
+    meaning: isTimeout ? 'timeout' : (meanings[code] ?? ofClass),
+    ...(code === 429 && { isThrottled: true }),
+  };
 }

@@ -3,6 +3,7 @@ import type { Instruments } from '../../instruments/harness/instruments.ts';
 import type { Timeline } from '../../instruments/rewind/timeline.ts';
 import type { Traffic } from '../../plan/endpoints.ts';
 import type { Exchange } from '../../plan/model/exchange.ts';
+import type { Rows } from '../../plan/model/rows.ts';
 import type { Path, Paths } from '../../plan/paths.ts';
 
 /** Requests with their checkpoints: a whole recording, or the replays in one paused test. */
@@ -20,6 +21,10 @@ export interface Replayable {
   isHabit(read: Exchange): boolean;
   /** Written in the background while the traffic ran. */
   readonly tablesOfJobs?: readonly string[];
+  /** Of a paused test: the rows before its present request. */
+  readonly rows?: Rows | undefined;
+  /** Of a paused test: the replays of all tests. */
+  readonly ofAllTests?: readonly Exchange[];
   /** Puts the memory of the application back, before each rewind. */
   readonly reset?: () => Promise<void>;
 }

@@ -109,6 +109,17 @@ export class Replayer {
     return follower;
   }
 
+  /** Sends other bytes from the state before this request. */
+  variantOf(exchange: Exchange, request: HttpRequest): Entry {
+    const sent = this.#make(exchange, exchange, request);
+    const variant: Entry = {
+      ...sent,
+      original: this.entryOf(exchange),
+      invoke: async (state, lane, options) => ({ ...(await sent.invoke(state, lane, options)), entry: variant }),
+    };
+    return variant;
+  }
+
   readOf(read: Exchange, write: Exchange): Entry {
     const given = {
       name: read.endpoint,

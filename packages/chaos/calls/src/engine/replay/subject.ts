@@ -7,6 +7,8 @@ import type { Outline } from '../../kinds/kind.ts';
 import { type Exchange, isSuccess, type Write } from '../../plan/model/exchange.ts';
 import { byRelevance, COPIES, type Copy, followUpsIn, type RequestPair } from '../../plan/request-pairs.ts';
 import { controlReplays } from './controls.ts';
+import { dataOf } from './data.ts';
+import { otherEventsOf } from './other-events.ts';
 import type { Replayable } from './replayable.ts';
 import { Replayer } from './replayer.ts';
 
@@ -61,6 +63,8 @@ export class Subjects {
       readsBeside: () => readsBeside(this.#recording, sample).map((read) => replayer.readOf(read, sample)),
       twoItems: () => this.#readsOfTwoItems(sample).map(([own, other]) => this.#twoItemsOf(sample, own, other)),
       read: () => this.#faultedRead(sample).map((read) => replayer.readOf(read, sample))[0],
+      data: () => dataOf(this.#recording, replayer, sample),
+      otherEvents: () => otherEventsOf(this.#recording, replayer, sample),
       firstUse: (plain) => {
         // A rewind brings back a first use that the stores decide on. One that the server remembers needs a restart.
         const [first, ...later] = exchanges.filter(isSuccess);

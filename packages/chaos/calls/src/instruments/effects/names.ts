@@ -22,6 +22,11 @@ const payment = anyOf('charges?|pay(ments?|outs?)?|captures?|debits?|transfers?|
 const offer = anyOf(
   'intents?|sessions?|quotes?|tax\\w*|rates?|estimates?|preview|prices?|products?|plans?|links?|methods?|validate|check|scores?',
 );
+const limit = anyOf('limit|max|maximum|capacity|quota|cap|allowance|quantity|stock|seats|slots');
+const rule = anyOf(
+  'enforce\\w*|unique\\w*|(un)?limit\\w*|allows?|strict|single|once|one|only|exclusive|restrict\\w*|prevent\\w*|' +
+    'multi\\w*|duplicates?|reusable|repeatable|capped|check|track|manage',
+);
 const note = endsIn(
   'attempts?( ?(made|count))?|retries|retry ?count|tries|deliveries|(last)?errors?|version|rev|revision|lease( \\w+)?|' +
     '(locked|claimed|leased) ?(by|at|until)|worker ?(id)?|next ?(attempt|try|retry)( \\w+)?',
@@ -74,6 +79,12 @@ export function isNamedPayment({ subject, fields, store }: Fact): boolean {
     payment.test(path) || [...fields.keys(), ...form.keys()].some((name) => /\b(amount|cents)\b/.test(wordsOf(name)))
   );
 }
+
+/** A column that may bound a counter, or the number of some rows. */
+export const isNamedLimit = (column: string): boolean => limit.test(wordsOf(column));
+
+/** A flag that may turn a check on or off. */
+export const isNamedRule = (column: string): boolean => rule.test(wordsOf(column));
 
 export const isNamedAmount = (path: string): boolean => amount.test(wordsOf(path));
 

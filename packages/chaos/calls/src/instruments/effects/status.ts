@@ -17,6 +17,8 @@ export interface Status {
     | 'timeout';
   /** Such as an HTTP status, and 0 without one. An oracle only quotes it, or compares it with that of another run. */
   readonly code: number;
+  /** A rate limit has turned the caller away. */
+  readonly isThrottled?: true;
 }
 
 const meansAny =

@@ -30,6 +30,8 @@ export interface Sandbox extends PausedTest {
   readonly forks: boolean;
   /** Takes the place of a restart of processes. */
   restart(): Promise<void>;
+  /** Whether it has refused a new connection since the last rewind. That refusal then leaves no entry untested. */
+  dropRefusals?(): boolean;
   /** Surrounds each request, since its response may tell that no work is left. */
   during(send: () => Promise<HttpResponse | 'timeout' | 'broken'>): ReturnType<typeof send>;
 }

@@ -1,8 +1,9 @@
 import { type CallProtocol, type Cluster, type LeftOut, messageOf, type Service } from '@qflow/core';
 import { traitsOf, whyUndecoded } from '@qflow/protocols';
-import { Mirror, type OwnPlace, type OwnStore, verifyOwnership } from '@qflow/protocols/readers';
+import { Mirror, type OwnPlace, type OwnStore, type RowEdit, verifyOwnership } from '@qflow/protocols/readers';
 import type { Application } from '@qflow/systems';
 import { isStartedByRun, protocolOf, storeProtocolOf, storeUrlOf, trafficOf } from '../state/dependencies.ts';
+import { isSameTable } from '../trace/call.ts';
 import { Differences } from './differences.ts';
 import { cannotRewind } from './part.ts';
 
@@ -78,5 +79,8 @@ export async function openStore(name: string, own: OwnStore) {
     mirror.forgetChanges();
     return found;
   }
-  return { name, differences: new Differences(), changes, ...rewinder };
+  /** Tests may keep a table in several databases or schemas, and the tool names it without those. */
+  const placesOf = ({ table, key }: RowEdit): readonly string[] =>
+    mirror.tables.filter((one) => isSameTable(one, table) && mirror.rowsOf(one).has(key));
+  return { name, differences: new Differences(), changes, placesOf, ...rewinder };
 }

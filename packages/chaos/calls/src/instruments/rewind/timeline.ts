@@ -1,5 +1,5 @@
 import { type Cluster, type Folders, type LeftOut, messageOf } from '@qflow/core';
-import { StoreTooLarge } from '@qflow/protocols/readers';
+import { type RowEdit, StoreTooLarge } from '@qflow/protocols/readers';
 import type { Application } from '@qflow/systems';
 import { FolderPart, isFile, openFolders } from './folders.ts';
 import { outsidePart } from './outside.ts';
@@ -98,6 +98,19 @@ export class Timeline {
       this.#isRecording = false;
       const parts = this.#parts.filter(({ name }) => name === (onlyStore ?? name));
       await this.#follow(parts, (part) => part.restore(part.differences.moveTo(to), takenAtMs));
+    });
+  }
+
+  /** Changes rows until the next rewind. Resolves with false where no store has one of them, or a store refuses its part. */
+  edit(edits: readonly RowEdit[]): Promise<boolean> {
+    return this.#inTurn(async () => {
+      await this.#follow(this.#stores);
+      if (!edits.every((one) => this.#stores.some((store) => store.placesOf(one).length > 0))) return false;
+      for (const store of this.#stores) {
+        const own = edits.flatMap((one) => store.placesOf(one).map((table) => ({ ...one, table })));
+        if (own.length > 0 && !(await store.edit?.(own))) return false;
+      }
+      return true;
     });
   }
 

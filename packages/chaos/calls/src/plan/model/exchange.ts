@@ -1,3 +1,4 @@
+import type { Route } from '@qflow/adapters';
 import { groupsOf } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
 import { reportsError } from '@qflow/systems';
@@ -32,6 +33,8 @@ export interface Exchange {
   readonly place: number;
   readonly endpoint: string;
   readonly invocation: Invocation;
+  /** Of a replay in a test: the route that has matched. */
+  readonly route?: Route | undefined;
   /** The project's test that has sent it. */
   readonly test?: string;
   /** Identifies this request across runs: the name of its test, and its position there. */

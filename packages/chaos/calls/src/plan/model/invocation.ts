@@ -1,4 +1,4 @@
-import type { Call } from '@qflow/adapters';
+import { CALL_PATH, type Call } from '@qflow/adapters';
 import { excerptOf, looksRandom } from '@qflow/host/secrets';
 import { type HttpRequest, jsonIn } from '../../instruments/http/message.ts';
 import { isQuery, withoutIds } from './endpoint-names.ts';
@@ -34,6 +34,12 @@ export const excerptOfInvocation = (invocation: HttpRequest & Partial<Invocation
   const shown = kind === 'request' || kind === 'handler' ? invocation : { ...invocation, method: kind, url: name };
   return `${excerptOf(shown)}${actor ? ` (${actor})` : ''}`;
 };
+
+/** A call gets an address, so that it takes its arguments from the body. */
+export const withAddress = (invocation: Invocation): Invocation =>
+  invocation.address === undefined
+    ? invocation
+    : { ...invocation, url: CALL_PATH + encodeURIComponent(invocation.address) };
 
 export const overHttp = (request: HttpRequest): Invocation => ({ kind: 'request', ...request });
 

@@ -87,6 +87,20 @@ export class Rows {
       });
   }
 
+  /** The rows that refer to this one by a declared foreign key. */
+  childrenOf({ table, cells }: Row): readonly Found[] {
+    return this.#foreignKeys
+      .filter((key) => key.target === table && key.targetColumn in cells)
+      .flatMap((key) => this.holding(key.table, cells[key.targetColumn]!).filter((one) => one.column === key.column));
+  }
+
+  /** The booleans of a row, which its `cells` leave out. */
+  flagsOf({ table, key }: Row): Cells {
+    const [, json = ''] = this.#tables.get(table)?.find(([own]) => own === key) ?? [];
+    const flags = Object.entries(jsonIn(json) ?? {}).filter(([, cell]) => typeof cell === 'boolean');
+    return Object.fromEntries(flags.map(([column, cell]) => [column, String(cell)]));
+  }
+
   /** The columns of a table that have a declared foreign key. */
   referencesIn(table: string): readonly string[] {
     return this.#foreignKeys.flatMap((key) => (key.table === table ? key.column : []));

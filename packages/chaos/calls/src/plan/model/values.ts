@@ -148,3 +148,9 @@ function inHeader(header: string, line: string, replace: Replace): string {
   if (header !== 'cookie') return line.replace(/\S+$/, (text) => inWord(header, text));
   return line.replace(/([^;= ]+)=([^;]+)/g, (_, name: string, text: string) => `${name}=${inWord(name, text)}`);
 }
+
+/** Another text of the same form, and of the same length. An address keeps its host. */
+export function freshOf(text: string): string {
+  const other = (old: string): string => (/\d/.test(old) ? '78' : /[a-z]/.test(old) ? 'qz' : 'QZ').replace(old, '')[0]!;
+  return text.replace(/[a-z\d](?=[^a-z\d@]*(@|$))/i, other);
+}

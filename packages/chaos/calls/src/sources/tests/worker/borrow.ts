@@ -1,7 +1,8 @@
-import { CALL_PATH, HEADERS, WITHOUT_CLIENT } from '@qflow/adapters';
+import { HEADERS, WITHOUT_CLIENT } from '@qflow/adapters';
 import { groupsOf } from '@qflow/core';
 import { footprintIn } from '../../../plan/model/exchange.ts';
 import type { Naming } from '../../../plan/model/footprint.ts';
+import { withAddress } from '../../../plan/model/invocation.ts';
 import { distinctRows, isSameRow, type Row, type Rows } from '../../../plan/model/rows.ts';
 import { loginOf, type Value, valuesIn, withHeaders, withLogin, withValues } from '../../../plan/model/values.ts';
 import type { Replay } from '../observation.ts';
@@ -14,15 +15,8 @@ const MOST_SPARE_ROWS = 20;
 /** So many other users of a test are tried as the sender of a borrowed request. */
 const MOST_USERS = 2;
 
-/** A call gets an address, so that it takes its arguments from the body. */
 export function sendableOf({ test, key, route, invocation }: Sendable): Sendable {
-  const { address, url } = invocation;
-  return {
-    test,
-    key,
-    route,
-    invocation: { ...invocation, url: address === undefined ? url : CALL_PATH + encodeURIComponent(address) },
-  };
+  return { test, key, route, invocation: withAddress(invocation) };
 }
 
 /** The entry of another test for the rows of this one, in each way that may work. The likeliest comes first. */

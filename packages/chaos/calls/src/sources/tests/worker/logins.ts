@@ -7,7 +7,15 @@ import type { Checkpoint } from '../../../instruments/rewind/timeline.ts';
 import { footprintIn, isSuccess } from '../../../plan/model/exchange.ts';
 import { isSignIn } from '../../../plan/model/invocation.ts';
 import { type Found, isSameRow, type Rows } from '../../../plan/model/rows.ts';
-import { type LoginOfTest, loginOf, valuesIn, withHeaders, withLogin, withValues } from '../../../plan/model/values.ts';
+import {
+  freshOf,
+  type LoginOfTest,
+  loginOf,
+  valuesIn,
+  withHeaders,
+  withLogin,
+  withValues,
+} from '../../../plan/model/values.ts';
 import type { Replay } from '../observation.ts';
 import type { ReplayResult } from './replay.ts';
 import type { Sendable } from './test-run.ts';
@@ -46,12 +54,6 @@ export const cookiesOf = (response: HttpResponse | undefined): ReadonlyMap<strin
       return [name, text];
     }),
   );
-
-/** Another text of the same form, and of the same length. An address keeps its host. */
-export function freshOf(text: string): string {
-  const other = (old: string): string => (/\d/.test(old) ? '78' : /[a-z]/.test(old) ? 'qz' : 'QZ').replace(old, '')[0]!;
-  return text.replace(/[a-z\d](?=[^a-z\d@]*(@|$))/i, other);
-}
 
 /**
  * Gives the request with the login of other users, a list for each source. Only a replay tells whether one is another user.

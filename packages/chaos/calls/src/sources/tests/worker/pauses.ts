@@ -182,6 +182,8 @@ export class Pauses {
     return {
       instruments,
       reset: resetForCase,
+      rows: this.#rows,
+      ofAllTests: observed.traffic.exchanges,
       noise: observed.usage.noiseIn([...observed.traffic.exchanges, ...this.#exchanges, ...this.#more]),
       timeline: this.#checkpoints.timeline,
       traffic: this.#trafficOf([...this.#exchanges, ...this.#more], observed),

@@ -4,10 +4,10 @@ import { changedCells, isTime } from '../../../plan/effects.ts';
 import { footprintIn } from '../../../plan/model/exchange.ts';
 import type { Invocation } from '../../../plan/model/invocation.ts';
 import { cellsOf } from '../../../plan/model/rows.ts';
-import { loginOf, type Value, valuesIn, withLogin, withValues } from '../../../plan/model/values.ts';
+import { freshOf, loginOf, type Value, valuesIn, withLogin, withValues } from '../../../plan/model/values.ts';
 import type { Replay } from '../observation.ts';
 import { sendableOf } from './borrow.ts';
-import { cookiesOf, freshOf, type Trials, withOtherUsers } from './logins.ts';
+import { cookiesOf, type Trials, withOtherUsers } from './logins.ts';
 import type { Sendable } from './test-run.ts';
 
 const MOST_FRESH_TEXTS = 4;

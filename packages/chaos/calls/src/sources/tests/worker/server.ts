@@ -108,6 +108,10 @@ export class PausedServer implements Sandbox {
     await this.reset();
   };
 
+  dropRefusals(): boolean {
+    return this.#refusals.splice(0).some((one) => !this.#usual.has(nameOfRefusal(one)));
+  }
+
   /** After a request without a fault. */
   takeRefusal(): Message<'refused'> | undefined {
     for (const one of this.#refusals) this.#usual.add(nameOfRefusal(one));
