@@ -5,7 +5,13 @@ import { usedRow } from '../testing/used-rows.ts';
 import { editsTowardsLimit, type Usage, usageOf } from './limit-races.ts';
 
 const MOST_REPEATS = 12;
-const counter = (column: string, value: number, step: number, table = 'crates') => ({ table, key: '1', column, value, step });
+const counter = (column: string, value: number, step: number, table = 'crates') => ({
+  table,
+  key: '1',
+  column,
+  value,
+  step,
+});
 const usage = (given: Partial<Usage>): Usage => ({ counters: [], listed: [], counted: [], ...given });
 const cellsAfter = (given: Partial<Usage>, ...rows: ReturnType<typeof usedRow>[]) =>
   editsTowardsLimit(usage(given), rows, MOST_REPEATS).map(({ cells }) => cells);

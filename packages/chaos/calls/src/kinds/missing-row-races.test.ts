@@ -13,7 +13,8 @@ const namedBy = (column: string, isHeader = false): Partial<UsedRow> => ({
 const ofOwner: Partial<UsedRow> = { askedColumns: ['owner'], onlyChildBy: ['owner'] };
 
 const isChosen = (more: Partial<UsedRow>, shapes = [LOOKUP], isEvent = false): boolean =>
-  rowsLookedUp([usedRow('farms', { id: 'f_1', name: 'Elm', owner: 7 }, more)], statements(...shapes), isEvent).length > 0;
+  rowsLookedUp([usedRow('farms', { id: 'f_1', name: 'Elm', owner: 7 }, more)], statements(...shapes), isEvent).length >
+  0;
 
 test('a row is tried if a value of the caller finds it, and not if a login does', () => {
   expect([isChosen(namedBy('name')), isChosen(namedBy('name', true))]).toEqual([true, false]);

@@ -29,8 +29,9 @@ export const missingRowRaces: Kind<RaceSpec, { misses: readonly ChangedOrders[] 
   needs: ['concurrency'],
   async learn(context) {
     const calls = callsOf(context.plain);
-    const data = calls.some(isLookup) ? await dataOf(context) : undefined;
-    const isEvent = redeliveryOf(entryIn(context.plain)) !== undefined;
+    const entry = entryIn(context.plain);
+    const data = entry.effect === 'write' && calls.some(isLookup) ? await dataOf(context) : undefined;
+    const isEvent = redeliveryOf(entry) !== undefined;
     const misses: ChangedOrders[] = [];
     for (const row of rowsLookedUp(data?.rows ?? [], calls, isEvent).slice(0, MOST_LOOKUPS)) {
       if (!context.log.hasTimeToPlan(`${context.subject.name} without its row of ${row.table}`)) break;

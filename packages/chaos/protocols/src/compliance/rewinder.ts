@@ -109,7 +109,10 @@ export function rewinderCompliance({ protocol, database, execute, stories }: Sub
 
     expect(await changesAfter({ ...free, cells: { apples: '2' } })).toEqual([true, '2']);
     // A rewind turns foreign keys off in its session.
-    await restore(mirror.changes().map((change) => ({ ...change, before: change.after, after: change.before })), Date.now());
+    await restore(
+      mirror.changes().map((change) => ({ ...change, before: change.after, after: change.before })),
+      Date.now(),
+    );
     await refresh();
     expect(await changesAfter(free, labelled)).toEqual([false]);
     expect(await changesAfter({ ...free, cells: { apples: '-1' } })).toEqual([false]);

@@ -26,10 +26,14 @@ export function isStoppedByCheck(sent: Sent): boolean {
   return isStopped(sent) && !hasCrashed && !reply.isThrottled;
 }
 
-async function sendOnce({ recorder, requester, deferral }: Context, entry: Entry, state: State): Promise<Sent> {
+async function sendOnce({ recorder, requester, deferral, run }: Context, entry: Entry, state: State): Promise<Sent> {
+  const { length: exits } = run.exits();
   await recorder.begin();
   // In another state object a task is a new message, and no second delivery.
   const reply = await requester.send(() => entry.invoke({ ...state }, 0));
+  // A connection breaks before the exit of its server shows, and the next case would get the blame for that exit.
+  const isBroken = reply.meaning === 'error' && reply.code === 0;
+  if (isBroken) await recorder.until('exit', () => run.exits().length > exits, requester.timeoutMs);
   await requester.rest([reply], true);
   await deferral.finish();
   return { reply, calls: [...recorder.trace] };
@@ -52,7 +56,7 @@ export async function tentatively<Result>(context: Context, work: () => Promise<
     });
     if (sandbox?.dropRefusals?.() || missed() !== undefined) result = undefined;
     return NOTHING;
-  }, false)();
+  }, true)();
   return attempt?.violations.length === 0 ? result : undefined;
 }
 
