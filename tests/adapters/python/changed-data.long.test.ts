@@ -36,7 +36,8 @@ describe.each(['1', '0'])('with BUG=%s', (BUG) => {
     const { status, said, cases, warnings } = await (await market('event_of', BUG)).run('calls');
     const notes = warnings.filter(({ cause }) => cause.startsWith('event-order'));
 
-    expect(cases.join(), said).toContain('delivered late');
+    // The twin drops the stale event already in the usual order.
+    expect(cases.join().includes('delivered late'), said).toBe(BUG === '1');
     expect([status, notes.length], said).toEqual([0, Number(BUG)]);
   });
 });

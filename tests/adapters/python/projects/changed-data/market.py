@@ -88,7 +88,9 @@ def receive():
     newer = "" if HAS_BUG else "and as_of < %(created)s"
     with transaction() as db:
         if db.execute("insert into seen values (%(id)s) on conflict do nothing", event).rowcount:
-            db.execute(f"update leases set state = %(state)s, as_of = %(created)s where code = %(lease)s {newer}", event)
+            db.execute(
+                f"update leases set state = %(state)s, as_of = %(created)s where code = %(lease)s {newer}", event
+            )
     return {}
 
 
