@@ -42,6 +42,15 @@ describe.each(['1', '0'])('with BUG=%s', (BUG) => {
   });
 });
 
+test('a lost update is told once, without a change of data', async () => {
+  const { said, failures } = await (await market('lost_update', '1')).run('races');
+
+  expect(
+    failures.map(({ title }) => title),
+    said,
+  ).toEqual([expect.stringMatching(/loses a concurrent update of crates.apples$/)]);
+});
+
 test('two events with one id are not swapped', async () => {
   const { status, said, cases } = await (await market('one_id', '1')).run('calls');
 

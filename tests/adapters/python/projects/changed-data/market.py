@@ -37,6 +37,16 @@ def sell(crate):
     return {}
 
 
+@app.post("/crates/<int:crate>/gifts")
+def give(crate):
+    with transaction() as db:
+        [apples] = one(db, f"select apples from crates where id = %s {LOCK}", crate)
+        if apples < 1:
+            abort(409)
+        db.execute("update crates set apples = %s where id = %s", [apples - 1, crate])
+    return {}
+
+
 @app.post("/coupons/<int:coupon>/uses")
 def use(coupon):
     with transaction() as db:

@@ -57,6 +57,10 @@ def test_large_stock():
     assert apples_in(crate) == 997
 
 
+def test_lost_update():
+    post(f"/crates/{add('crates', apples=100)}/gifts")
+
+
 def test_counter():
     post(f"/coupons/{add('coupons', max_uses=500)}/uses")
 
