@@ -27,6 +27,7 @@ const excuses: Readonly<Record<Excuse, string>> = {
   'unseen-by-reads': 'the reads query this data, and show no difference',
   'each-process': 'each new process makes this call again',
   gap: 'the failed request left nothing, and its retry only got other numbers',
+  savepoint: 'the code rolls this write back to a savepoint, and commits the rest',
   expires: 'the key expires, and no read shows a difference',
   'other-store': 'no transaction spans both stores, and no read shows a difference',
   'error-path': 'only an error path writes this, and no read shows a difference',

@@ -123,7 +123,8 @@ export class Locator {
     );
     const nth = isRace(occurrence) ? inLane.indexOf(step) + 1 : step.call!.occurrence;
     const calls = request?.calls.filter((one) => hasData(one) && !one.isPoll) ?? [];
-    const call = calls.find((one) => keyOf(one) === key && one.occurrence === nth);
+    const savepoints = request?.calls.flatMap(({ savepointsBefore = [] }) => savepointsBefore) ?? [];
+    const call = [...calls, ...savepoints].find((one) => keyOf(one) === key && one.occurrence === nth);
     return request && call && { request, call, calls };
   }
 

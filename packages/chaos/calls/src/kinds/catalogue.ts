@@ -20,6 +20,7 @@ import { readFaults } from './read-faults.ts';
 import { redeliveries } from './redeliveries.ts';
 import { refusedLogins } from './refused-logins.ts';
 import { repeat } from './repeat.ts';
+import { savepointFaults } from './savepoint-faults.ts';
 import { series } from './series.ts';
 import type { Starting } from './start/oracle.ts';
 import { timerFaults } from './timer-faults.ts';
@@ -41,6 +42,7 @@ export const kinds: readonly Kind[] = [
   timerRaces,
   overlappingJobs,
   callFaults,
+  savepointFaults,
   kills,
   jobKills,
   readFaults,

@@ -40,6 +40,8 @@ interface Batch {
   /** Its portal has more rows. */
   isSuspended?: boolean;
   work?: Work;
+  /** Its RELEASE SAVEPOINT, which a trap can fail where the call does no work. */
+  release?: Work;
   failure?: Failure;
   hasFailed?: boolean;
   error?: TracedCall['error'];
@@ -203,11 +205,13 @@ export class Batches {
       if (batch.statements.length < MAX_BATCH) batch.statements.push(statement);
       const offset = Math.max(0, (this.#session.tap?.requests.draftBytes ?? 0) - messageBytes);
       if (doesWork(statement)) batch.work ??= { statement, offset, isolation: this.#sql.isolation };
+      else if (statement.shape === 'release') batch.release ??= { statement, offset, isolation: this.#sql.isolation };
     }
   }
 
   #describe(batch: Batch): void {
-    const { call, statements, endedBy, work, follows, pipeline } = batch;
+    const { call, statements, endedBy, follows, pipeline } = batch;
+    const work = batch.work ?? batch.release;
     const isPreparing = statements.length === 0 && (endedBy === 'S' || endedBy === 'next');
     // Behind another call of a pipeline, the state of the transaction is not known yet.
     const commitsAlone = !this.#isInTransaction && this.#pending.length === 1 && (endedBy === 'Q' || endedBy === 'S');

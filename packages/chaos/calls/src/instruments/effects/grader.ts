@@ -23,6 +23,7 @@ export type Excuse =
   | 'refusal'
   | 'retry'
   | 'gap'
+  | 'savepoint'
   | 'each-process'
   | 'unseen-by-reads'
   | 'expires'

@@ -15,6 +15,8 @@ export interface Call extends TracedCall {
   readonly isOfTimer?: true;
   /** The read of a timer that has led to it. */
   readonly cause?: Call | undefined;
+  /** The calls that have set, released or rolled back to a savepoint since the last call on its connection. No trace lists them. */
+  readonly savepointsBefore?: readonly Call[];
 }
 
 const LONGEST_SHAPE = 100;

@@ -4,6 +4,7 @@ import { Background } from './background.ts';
 import { brief, type Call, keyOf, mayTakeBacklog } from './call.ts';
 import { sortIdleCalls } from './idle.ts';
 import { ObservedWrites } from './observed-writes.ts';
+import { isOfSavepoint, Savepoints } from './savepoints.ts';
 import type { Timer } from './timers.ts';
 import { CallFilter } from './unscheduled.ts';
 import { WAITS, type Wait, type Waits } from './waits.ts';
@@ -57,6 +58,7 @@ export class Recorder {
   readonly #told = new Set<string>();
   readonly #occurrences = new Map<string, number>();
   readonly #durableCalls = new Map<string, Call>();
+  #savepoints = new Savepoints();
   #requests = 0;
   #lastRequest = { fromNs: 0, toNs: 0 };
   #hasTrap = false;
@@ -160,6 +162,7 @@ export class Recorder {
     this.trapped = undefined;
     this.#hasTrap = false;
     this.#occurrences.clear();
+    this.#savepoints = new Savepoints();
     this.#respondedAtNs = Number.POSITIVE_INFINITY;
     this.touch();
     if (point !== undefined) await this.aim(point, action);
@@ -317,7 +320,8 @@ export class Recorder {
     for (const call of this.reading.ended) {
       for (const listener of this.listeners) listener(call);
       this.#mayHaveOneWayCalls ||= call.isOneWay === true || traitsOf(call.protocol).isBroker === true;
-      const point = this.#pointOf(call);
+      const point = this.#savepoints.follow(this.#pointOf(call));
+      if (isOfSavepoint(point)) this.#occurrences.set(keyOf(point), point.occurrence);
       if (!this.#hasTrap) this.background.shared.note(point, this.#isInRequest(call));
       this.background.note(point, point.isOfJob && !this.#hasTrap);
       const isIdle = call.kind === 'housekeeping' || (point.isOfJob && this.background.isNoise(point));

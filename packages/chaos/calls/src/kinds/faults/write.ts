@@ -22,6 +22,7 @@ import { judgeJobEnd } from './job-end.ts';
 import type { FaultContext } from './model.ts';
 import { judgeAcknowledged, judgeRepeats, judgeUnacknowledged, WITHOUT_REQUEST, withBestEffort } from './oracle.ts';
 import type { CallFault } from './plan.ts';
+import { withOptionalWrites } from './optional-writes.ts';
 import { deliverAgain } from './redelivery.ts';
 
 /**
@@ -107,10 +108,12 @@ export async function afterSuccess(
     mayBeJob(fact) && !usual.some(({ subject }) => subject === fact.subject);
   const isOptional = context.application.requests.promises?.without?.[point.dependency]?.includes('write') === true;
   const waiting: Violation = { rule: 'late-job', ...compared({ missing: [], extra: [] }) };
+  const trace = [...context.recorder.trace];
+  const excused = (violation: Violation) => withOptionalWrites(violation, model.expected(), point, trace);
   const violations = await verifier.untilRight(async () => {
     const { facts, found } = await look(context, execution);
     const wrong: Violation[] = [];
-    for (const violation of judgeAcknowledged(found, model.expected()))
+    for (const violation of judgeAcknowledged(found, model.expected()).map(excused))
       if (!(isOptional && violation.rule === 'incomplete'))
         wrong.push(...(await judgeJobEnd(context, model, execution, violation, found)));
     // A job that its queue still holds may run a second time.
