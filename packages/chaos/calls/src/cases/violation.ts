@@ -83,8 +83,14 @@ interface Evidence {
   'deleted-twice': BothAccepted;
   doubled: Compared & { repeats: readonly Line[] };
   'endless-key': object;
-  /** `isInBody`: the status is that of a success, as with GraphQL. */
-  'error-in-race': { sender: Sender; status: number; isOnPurpose: boolean; isInBody?: boolean };
+  /** `isInBody`: the status is that of a success, as with GraphQL. `lockOrder`: of the statement inside which a deadlock has happened. */
+  'error-in-race': {
+    sender: Sender;
+    status: number;
+    isOnPurpose: boolean;
+    isInBody?: boolean;
+    lockOrder?: 'given' | 'stored';
+  };
   'event-order': Compared;
   'failed-first-use': { sender: Sender; status: number };
   /** `left`: the work that a job has done before it ended as failed. */
@@ -111,8 +117,8 @@ interface Evidence {
   'open-transaction': { last: TracedCall };
   'overlapping-jobs': Compared;
   'paused-timer': { lacking: TracedCall };
-  /** `waiting` requests each hold a connection to the subject, and wait for another. */
-  'pool-deadlock': { waiting: number };
+  /** `waiting` requests each hold a connection to the subject, and wait for another to send `second`. */
+  'pool-deadlock': { waiting: number; second?: Call | undefined };
   /** The file does not say that the sender of `endpoint` repeats it. */
   'possible-redelivery': Compared & { endpoint: string };
   'racing-starts': FailedStart;
@@ -139,6 +145,7 @@ interface Evidence {
   unrepeated: { failure: Violation; attempts: number };
   /** `source`: the table whose rows refer to the locked ones. */
   'unsorted-locks': { lock: Call; source: string };
+  'unsorted-statement': { statement: Call };
   'vanishing-item': object;
   'wrong-read': Compared & WrongResponse;
 }

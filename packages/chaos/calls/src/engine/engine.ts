@@ -14,6 +14,7 @@ import { callFaults } from '../kinds/call-faults.ts';
 import { kinds } from '../kinds/catalogue.ts';
 import { kindsOfCommands } from '../kinds/commands.ts';
 import { type Candidate, casesOf, type Kind, outlineOf, type Suite } from '../kinds/kind.ts';
+import { orderedLocks } from '../kinds/ordered-locks.ts';
 import { pairRaces } from '../kinds/pair-races.ts';
 import { redeliveries } from '../kinds/redeliveries.ts';
 import { explain, type UntestedReason, untestedReasonOf } from '../plan/model/untested.ts';
@@ -75,7 +76,7 @@ class Engine {
     const isGuessed = entry.kind === 'call' && entry.guessedAs !== undefined;
     return this.#kinds
       .filter((one) => !isGuessed || one === pairRaces)
-      .filter((one) => !hasOnlyPairs || one === pairRaces || one === redeliveries)
+      .filter((one) => !hasOnlyPairs || one === pairRaces || one === redeliveries || one === orderedLocks)
       .filter((one) => !hasOnlyBest || one === pairRaces || one === callFaults);
   }
 

@@ -21,6 +21,11 @@ export function decisiveCalls(occurrence: Occurrence): readonly Decisive[] {
     const step = steps.filter(hasCall).find(({ call }) => keyOf(call) === keyOf(violation.lock))!;
     return [{ step, remark: 'Each pass locks a further row here.', isCheck: false }];
   }
+  if (violation.rule === 'pool-deadlock') {
+    const step = steps.filter(hasCall).find(({ call }) => call.id === violation.second?.id);
+    const remark = 'This call waits for a second connection, while its request holds the first.';
+    if (step !== undefined) return [{ step, remark, isCheck: false }];
+  }
   const candidates = isRace(occurrence) ? ofRace(occurrence) : ofFault(occurrence);
   return candidates.flatMap(([step, remark, isCheck = false], place) =>
     step === undefined || candidates.findIndex(([other]) => other === step) < place

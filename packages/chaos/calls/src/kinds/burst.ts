@@ -98,11 +98,19 @@ async function runBurst(context: Context, entry: Entry, use: PoolUse, awaitsTime
   if (awaitsTimeout && stillWait && sent.replies.length === 0) waitedOut.add(poolOf(size));
   const isDeadlock = await sent.release();
   const after = await judgeService(context, entry, sent, isDeadlock);
+  const attempt = attemptOfBurst(sent, use, isDeadlock);
+  return attempt && { ...attempt, violations: [...attempt.violations, ...after] };
+}
+
+/** Null: no request was held. */
+export function attemptOfBurst(sent: Burst, use: PoolUse, isDeadlock: boolean): Attempt | null {
+  const { point, second } = use;
+  const { length: size } = sent.pool;
   if (size === 0) return null;
   const end = isDeadlock ? 'then deadlocked the pool' : 'released';
   return {
     event: `${sent.replies.length} requests came at once, of which ${size} were held at "${brief(point)}" and ${end}`,
-    violations: isDeadlock ? [{ rule: 'pool-deadlock', subject: point.dependency, waiting: size }, ...after] : after,
+    violations: isDeadlock ? [{ rule: 'pool-deadlock', subject: point.dependency, waiting: size, second }] : [],
     lanes: ['each request of the burst'],
     steps: stepsOf(sent, use, isDeadlock),
   };
@@ -133,7 +141,11 @@ async function judgeService(
   return [{ rule: 'no-recovery', subject: 'a plain request', sender: 'plain', exchange: exchangeOf(reply) }];
 }
 
-function stepsOf({ replies, pool, states }: Burst, { point, beforeSecond }: PoolUse, isDeadlock: boolean): Step[] {
+function stepsOf(
+  { replies, pool, states }: Burst,
+  { point, beforeSecond, second }: PoolUse,
+  isDeadlock: boolean,
+): Step[] {
   const reply = replies.find(isError) ?? replies[0]!;
   const { words } = states[0]!;
   const { length: failed } = replies.filter(isError);
@@ -143,6 +155,7 @@ function stepsOf({ replies, pool, states }: Burst, { point, beforeSecond }: Pool
     { lane: 0, kind: 'fault', text: `${pool.length} of ${replies.length} are held, and released together` },
     ...callSteps(isDeadlock && beforeSecond && beforeSecond.id !== point.id ? [beforeSecond] : [], () => 0),
     { lane: 0, kind: 'note', text: isDeadlock ? 'waits for a second connection' : `${failed} fail` },
+    ...callSteps(isDeadlock && second ? [second] : [], () => 0),
     responseStep(0, reply, words),
   ];
 }

@@ -52,5 +52,14 @@ test('every kind plans cases that run alike from their JSON', async () => {
   expect(await outcomesOfAll()).toEqual(usual);
   // No simulated store is rewound. That kind has the specs of `pair-races`.
   // `unsorted-locks` needs a foreign key, which no simulated store has. The tests of pairs run that kind on PostgreSQL.
-  expect([...idle].map(({ name }) => name)).toEqual(['unsorted-locks', 'job-races']);
+  // The other five need savepoints, locks inside a statement, or a paused test. The tests of locks run them on PostgreSQL.
+  expect([...idle].map(({ name }) => name)).toEqual([
+    'unsorted-locks',
+    'reversed-upserts',
+    'ordered-locks',
+    'unsorted-statements',
+    'job-races',
+    'savepoint-faults',
+    'full-pool',
+  ]);
 });

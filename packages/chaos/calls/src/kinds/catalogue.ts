@@ -4,6 +4,7 @@ import { burst } from './burst.ts';
 import { callFaults } from './call-faults.ts';
 import { firstUseFaults } from './first-use-faults.ts';
 import { firstUseRaces } from './first-use-races.ts';
+import { fullPool } from './full-pool.ts';
 import { heldReads } from './held-reads.ts';
 import { idleConnections } from './idle-connections.ts';
 import { invariant } from './invariant.ts';
@@ -12,6 +13,7 @@ import { jobRaces } from './job-races.ts';
 import { killedStart } from './killed-start.ts';
 import { kills } from './kills.ts';
 import type { Kind } from './kind.ts';
+import { orderedLocks } from './ordered-locks.ts';
 import { otherItem } from './other-item.ts';
 import { overlappingJobs } from './overlapping-jobs.ts';
 import { pairRaces } from './pair-races.ts';
@@ -20,6 +22,7 @@ import { readFaults } from './read-faults.ts';
 import { redeliveries } from './redeliveries.ts';
 import { refusedLogins } from './refused-logins.ts';
 import { repeat } from './repeat.ts';
+import { reversedUpserts } from './reversed-upserts.ts';
 import { savepointFaults } from './savepoint-faults.ts';
 import { series } from './series.ts';
 import type { Starting } from './start/oracle.ts';
@@ -27,6 +30,7 @@ import { timerFaults } from './timer-faults.ts';
 import { timerRaces } from './timer-races.ts';
 import { unansweredCall } from './unanswered-call.ts';
 import { unsortedLocks } from './unsorted-locks.ts';
+import { unsortedStatements } from './unsorted-statements.ts';
 import { variantRaces } from './variant-races.ts';
 
 /** The kinds for an entry. Cases of one rank run in this order. */
@@ -35,6 +39,9 @@ export const kinds: readonly Kind[] = [
   pairRaces,
   variantRaces,
   unsortedLocks,
+  reversedUpserts,
+  orderedLocks,
+  unsortedStatements,
   otherItem,
   heldReads,
   jobRaces,
@@ -54,6 +61,7 @@ export const kinds: readonly Kind[] = [
   idleConnections,
   refusedLogins,
   burst,
+  fullPool,
   firstUseRaces,
   firstUseFaults,
 ];

@@ -6,7 +6,7 @@ import type { Pair } from '../cases/subject.ts';
 import { NotServed } from '../instruments/harness/entry.ts';
 import { callsOf } from '../instruments/harness/sampler.ts';
 import { brief, type Call } from '../instruments/trace/call.ts';
-import type { Context } from './attempts/context.ts';
+import { type Context, once } from './attempts/context.ts';
 import type { AtCall, Kind } from './kind.ts';
 import { type Hold, holdsIn, type PairOutline } from './races/holds.ts';
 import { learnOrders, type Orders } from './races/orders.ts';
@@ -108,6 +108,8 @@ export async function learnPairs(context: Context, pairs: AsyncIterable<Pair> | 
   return all;
 }
 
+export const pairsOf = once((context) => learnPairs(context, context.subject.pairs(context.plain, context.sampler), 1));
+
 export const pairRaces: Kind<RaceSpec, { pairs: readonly Orders[] }> = {
   name: 'pair-races',
   noun: 'races of two requests',
@@ -119,7 +121,7 @@ export const pairRaces: Kind<RaceSpec, { pairs: readonly Orders[] }> = {
   async learn(context) {
     for (const call of callsOf(context.plain).filter(({ hasSeveralStatements }) => hasSeveralStatements))
       context.log.leaveOut(`races between the statements of "${brief(call)}"`, NO_HOLD_FITS);
-    return { pairs: await learnPairs(context, context.subject.pairs(context.plain, context.sampler), 1) };
+    return { pairs: await pairsOf(context) };
   },
   plan: ({ pairs }) => withBest(specsWithOwnRace(pairs)),
   caseOf: (spec, context, { pairs }) => raceOf(context, pairs[spec.pair]!, spec),

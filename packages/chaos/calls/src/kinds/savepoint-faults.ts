@@ -21,7 +21,8 @@ const faults: Readonly<Record<string, { readonly fault: CallFault; readonly rank
 export const savepointFaults: FaultKind = {
   name: 'savepoint-faults',
   noun: 'faults at savepoints',
-  description: 'Fails `RELEASE SAVEPOINT`, and cuts the connection at `SAVEPOINT`, in a transaction that commits a write.',
+  description:
+    'Fails `RELEASE SAVEPOINT`, and cuts the connection at `SAVEPOINT`, in a transaction that commits a write.',
   suites: ['calls'],
   needs: [],
   dependsOnState: true,

@@ -7,7 +7,7 @@ import { callsOf, entryIn, firstSampleOf } from '../instruments/harness/sampler.
 import { isStartedByRun } from '../instruments/state/dependencies.ts';
 import type { Change } from '../instruments/state/stores.ts';
 import { hasData } from '../instruments/trace/call.ts';
-import type { Context } from './attempts/context.ts';
+import { type Context, once } from './attempts/context.ts';
 import type { Kind } from './kind.ts';
 import { learnPairs, type RaceSpec, specsOfPairs } from './pair-races.ts';
 import type { Orders } from './races/orders.ts';
@@ -16,6 +16,10 @@ import { withNeighbours, withReversedLists, withSwappedRows } from './races/vari
 
 /** So many numbers of a request are tried as its index. */
 const MOST_NUMBERS = 3;
+
+export const REORDERED = 'the same ids in another order';
+
+export const variantsOf = once(async (context) => learnPairs(context, await variedPairs(context)));
 
 /** Races an entry with a variant of itself, where a run shows that the variant is accepted and meets the same rows. */
 export const variantRaces: Kind<RaceSpec, { variants: readonly Orders[] }> = {
@@ -26,7 +30,7 @@ export const variantRaces: Kind<RaceSpec, { variants: readonly Orders[] }> = {
   suites: ['races'],
   needs: ['concurrency'],
   dependsOnState: true,
-  learn: async (context) => ({ variants: await learnPairs(context, await variedPairs(context)) }),
+  learn: async (context) => ({ variants: await variantsOf(context) }),
   plan: ({ variants = [] }) => specsOfPairs(variants),
   caseOf: (spec, context, { variants }) => raceOf(context, variants[spec.pair]!, spec),
 };
@@ -63,7 +67,7 @@ async function variedPairs(context: Context): Promise<readonly Pair[]> {
   const changed = stored.filter(({ kind }) => kind === 'changed');
   if (reordered.length === 0 && groupsOf(changed, nameOfFact).some(({ length }) => length > 1))
     reordered.push(...withSwappedRows(text, await changesOf(context)));
-  await tryEach(reordered, 'the same ids in another order', () => true);
+  await tryEach(reordered, REORDERED, () => true);
 
   const isUnread = stored.length === 0;
   const neighbours = changed.length > 0 || isUnread ? withNeighbours(text).slice(0, MOST_NUMBERS).flat() : [];

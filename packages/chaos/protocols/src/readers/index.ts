@@ -5,6 +5,7 @@ import { openRedis } from '../redis/reader.ts';
 import type { Store, StoreOptions } from '../state/store.ts';
 
 export { recordHttpWrite } from '../http/writes.ts';
+export type { RowLock, RowLocks } from '../postgres/row-locks.ts';
 export { Mirror, MOST_ROWS, type RowChange, type RowTraits, StoreTooLarge } from '../state/mirror.ts';
 export type { OwnPlace } from '../state/ownership.ts';
 export { EXPIRING, KEYLESS, type Reference, type Store, type StoreOptions } from '../state/store.ts';

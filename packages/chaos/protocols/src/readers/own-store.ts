@@ -8,6 +8,7 @@ import { locatePostgres } from '../postgres/location.ts';
 import { executeInPostgres, renewPostgres } from '../postgres/renew.ts';
 import { rewindPostgres } from '../postgres/rewinder.ts';
 import { applyRowSecurity } from '../postgres/roles.ts';
+import { openRowLocks, type RowLocks } from '../postgres/row-locks.ts';
 import { locateRedis } from '../redis/location.ts';
 import { renewRedis } from '../redis/renew.ts';
 import { rewindRedis } from '../redis/rewinder.ts';
@@ -24,6 +25,7 @@ interface Kind {
   applyRowSecurity?(url: URL, login: Login): Promise<void>;
   renew(url: URL, login: Login, dump?: string): Promise<void>;
   execute?(url: URL, statements: readonly string[]): Promise<void>;
+  readonly lockRows?: typeof openRowLocks;
 }
 
 const kinds: Partial<Record<CallProtocol, Kind>> = {
@@ -34,6 +36,7 @@ const kinds: Partial<Record<CallProtocol, Kind>> = {
     applyRowSecurity,
     renew: renewPostgres,
     execute: executeInPostgres,
+    lockRows: openRowLocks,
   },
   mysql: { locate: locateMysql, rewind: rewindMysql, admit: admitToMysql, renew: renewMysql },
   mongodb: {
@@ -55,11 +58,13 @@ export interface OwnStore {
   renew(login: Login, dump?: string): Promise<void>;
   /** Only PostgreSQL runs them, in its first database. */
   execute(statements: readonly string[]): Promise<void>;
+  /** Only PostgreSQL has them. Undefined: no table of this name has a row with this primary key. */
+  openRowLocks(database: string | undefined, table: string, key: string): Promise<RowLocks | undefined>;
 }
 
 /** The only way to a rewinder. @throws Error in one line, where the server gives no proof */
 export async function verifyOwnership(protocol: CallProtocol, url: URL, place: OwnPlace): Promise<OwnStore> {
-  const { locate, rewind, admit, applyRowSecurity, renew, execute } = kinds[protocol]!;
+  const { locate, rewind, admit, applyRowSecurity, renew, execute, lockRows } = kinds[protocol]!;
   const why = await whyNotIn(place, () => locate(url));
   if (why !== undefined) throw new Error(why);
   /** The latest of each role. */
@@ -75,5 +80,6 @@ export async function verifyOwnership(protocol: CallProtocol, url: URL, place: O
     },
     renew: (login, dump) => renew(url, login, dump),
     execute: async (statements) => execute?.(url, statements),
+    openRowLocks: async (database, table, key) => lockRows?.(url, database, table, key),
   };
 }

@@ -35,7 +35,13 @@ const sending =
   });
 
 /** Their twins are in `job-end.test.ts`, and those of commands and of locks run on real stores. */
-const elsewhere: readonly RuleName[] = ['failed-job', 'repeated-run', 'repaired-by-command', 'unsorted-locks'];
+const elsewhere: readonly RuleName[] = [
+  'failed-job',
+  'repeated-run',
+  'repaired-by-command',
+  'unsorted-locks',
+  'unsorted-statement',
+];
 
 const twins: Partial<Record<RuleName, Twins>> = {
   'both-accepted': ['races', (bug) => readThenWrite(() => !bug, 60)],

@@ -49,6 +49,7 @@ import { stuckTimer } from './stuck-timer.ts';
 import { tornRead } from './torn-read.ts';
 import { unrepeated } from './unrepeated.ts';
 import { unsortedLocks } from './unsorted-locks.ts';
+import { unsortedStatement } from './unsorted-statement.ts';
 import { vanishingItem } from './vanishing-item.ts';
 import { wrongRead } from './wrong-read.ts';
 
@@ -103,6 +104,7 @@ export const rules: { readonly [Name in RuleName]: Rule<Name> } = {
   'torn-read': tornRead,
   unrepeated,
   'unsorted-locks': unsortedLocks,
+  'unsorted-statement': unsortedStatement,
   'vanishing-item': vanishingItem,
   'wrong-read': wrongRead,
 };

@@ -14,6 +14,13 @@ const laneOf = ({ violation }: OfError): number => Number(violation.sender === '
 const errorOf = ({ status, isInBody }: OfError['violation']): string =>
   isInBody ? `a server error inside a ${status}` : String(status || 'a broken connection');
 
+export const curesOfDeadlock = {
+  statements: 'Take the locks in the same order in both requests, or retry the transaction after a deadlock.',
+  given: 'The statement locks its rows in the order of its values. Sort them by their key.',
+  stored:
+    'An UPDATE or DELETE locks its rows in no fixed order. Lock them first, with SELECT … ORDER BY id FOR UPDATE.',
+} as const;
+
 export const errorInRace: Rule<'error-in-race'> = {
   check: 'clean-responses',
   consequence: 'crash',
@@ -52,10 +59,11 @@ function tablesOfError(occurrence: OfError): readonly string[] {
 
 function diagnose(occurrence: OfError, { race }: Phrases, uncaught: string | undefined): Partial<Diagnosis> {
   const statements = deadlockIn(occurrence).map(({ call }) => `"${brief(call)}"`);
+  const { lockOrder = 'statements' } = occurrence.violation;
   if (statements.length > 0)
     return {
-      title: `${race} ends in a deadlock of ${statements.join(' and ')}`,
-      cure: 'Take the locks in the same order in both requests, or retry the transaction after a deadlock.',
+      title: `${race} ends in a deadlock ${lockOrder === 'given' ? `inside ${statements[0]}` : `of ${statements.join(' and ')}`}`,
+      cure: curesOfDeadlock[lockOrder],
     };
   const failed = failedCallIn(occurrence)?.call;
   const title = `${titleOf(occurrence)}${failed === undefined && uncaught ? `, with an uncaught ${uncaught}` : ''}`;

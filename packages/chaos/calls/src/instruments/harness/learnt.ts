@@ -27,6 +27,8 @@ export class Learnt {
   readonly watched = new Map<string, Watched>();
   /** The entries that have had a burst. */
   readonly bursts = new Set<string>();
+  /** The stores to which a burst has got a connection for each of its requests. */
+  readonly unpooled = new Set<string>();
   /** The long waits for a timeout of the application that have been in vain. */
   readonly waitedOut = new Set<string>();
 

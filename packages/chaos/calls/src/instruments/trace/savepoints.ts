@@ -40,7 +40,8 @@ export function blocksAround(point: Call, calls: readonly Call[]): readonly (rea
   const starts: number[] = [];
   for (const [place, call] of own.entries()) {
     const end = (start: number) => blocks.push(own.slice(start, place + 1));
-    const endsBlock = call.shape === 'release' ? !rollsBackToSavepoint(own[place - 1] ?? call) : rollsBackToSavepoint(call);
+    const endsBlock =
+      call.shape === 'release' ? !rollsBackToSavepoint(own[place - 1] ?? call) : rollsBackToSavepoint(call);
     if (call.shape === 'savepoint') starts.push(place);
     else if (endsBlock) starts.splice(-1).forEach(end);
     else if (!call.isInTransaction) starts.splice(0).toReversed().forEach(end);

@@ -23,6 +23,8 @@ export const WAITS = {
   missedCall: { pausesMs: [200, 1_200, 4_000] },
   /** For the other actor of a race to end, or to stall. Longer holds would meet the application's own timeouts and leases. */
   hold: { mostMs: 2_000, stalledMs: 600, stalledStartMs: 500, behindJobMs: 3_000 },
+  /** For a statement to reach a row that a further session has locked. `hold` bounds it. */
+  lock: {},
   /** For the lease of a held job to end, unless `promises.within` gives its time. */
   lease: { ms: 4_000 },
   /** While a fault lasts. An outage and a disconnection end with the response. `sentMs` lets a written ack reach its broker. */

@@ -1,6 +1,6 @@
 import { groupsOf, type TracedCall } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
-import type { Call } from '../../instruments/trace/call.ts';
+import { type Call, hasData } from '../../instruments/trace/call.ts';
 
 /** The way in which a request uses a pool. */
 export interface PoolUse {
@@ -8,6 +8,8 @@ export interface PoolUse {
   readonly point: Call;
   /** Its last call there before it takes a second connection, while it may still hold the first. */
   readonly beforeSecond?: Call;
+  /** Its first statement on that second connection. */
+  readonly second?: Call;
 }
 
 const endsTransaction = ({ kind }: Call): boolean => kind === 'commit' || kind === 'rollback';
@@ -24,7 +26,8 @@ export function poolUseIn(calls: readonly Call[]): PoolUse | undefined {
       if (later.length === 0 || later[0]!.connection === connection) return [];
       if (!call.isInTransaction && !isToDatabase(call)) return [];
       const before = same.slice(0, place).findLastIndex((one) => one.connection !== connection || endsTransaction(one));
-      return { point: same[before + 1]!, beforeSecond: call };
+      const second = later.find((one) => one.connection === later[0]!.connection && hasData(one)) ?? later[0]!;
+      return { point: same[before + 1]!, beforeSecond: call, second };
     }),
   );
   const point = own.find(isToDatabase) ?? own[0];

@@ -5,7 +5,7 @@ import type { Context } from '../attempts/context.ts';
 import { isDeadlocked, type PoolUse } from './pool.ts';
 
 /** `most` stays below the 100 connections of a default PostgreSQL, for a server without a pool. */
-const REQUESTS = { spare: 4, usual: 32, most: 64 };
+export const REQUESTS = { spare: 4, usual: 32, most: 64 };
 
 /** Many requests of one entry at once, all to one server. */
 export class Burst {

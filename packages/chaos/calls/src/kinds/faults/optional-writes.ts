@@ -29,7 +29,8 @@ export function withOptionalWrites(
     undone.some((call) => isWrittenBy(line.fact, call)) && !grader.isInsistedOn(line);
   const isKeptData = (line: Line): boolean =>
     !mismatch.missing.includes(line) && !isNamedRecord(line.fact) && noiseIn([line, undefined]) === undefined;
-  const isExcused = undone.length > 0 && storedIn(linesIn(mismatch)).every(isOptional) && storedIn(whole).some(isKeptData);
+  const isExcused =
+    undone.length > 0 && storedIn(linesIn(mismatch)).every(isOptional) && storedIn(whole).some(isKeptData);
   return isExcused ? { ...minorViolation('savepoint', mismatch), effect } : violation;
 }
 

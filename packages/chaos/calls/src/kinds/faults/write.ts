@@ -20,9 +20,9 @@ import { isGap } from './gap.ts';
 import { describeFault, inject, LANES, stepsOfRequest } from './inject.ts';
 import { judgeJobEnd } from './job-end.ts';
 import type { FaultContext } from './model.ts';
+import { withOptionalWrites } from './optional-writes.ts';
 import { judgeAcknowledged, judgeRepeats, judgeUnacknowledged, WITHOUT_REQUEST, withBestEffort } from './oracle.ts';
 import type { CallFault } from './plan.ts';
-import { withOptionalWrites } from './optional-writes.ts';
 import { deliverAgain } from './redelivery.ts';
 
 /**

@@ -40,7 +40,7 @@ function isUsualError(reply: End, lane: number, refused: Call | undefined, { rep
 
 export function judgeStatuses(
   { replies }: Pick<Ending, 'replies'>,
-  { requests, endings, contested: subject }: Expected,
+  { requests, endings, contested: subject }: Pick<Expected, 'requests' | 'endings' | 'contested'>,
   steps: readonly Step[] = [],
 ): readonly Violation[] {
   return replies.flatMap((reply, lane): Violation[] => {
