@@ -15,7 +15,7 @@ export function kindsPage(): string {
     'This page is printed from the catalogue of [`races` and `calls`](../races-and-calls.md). A finding of any kind fails the run, unless it is [a note](test-findings.md#levels). `--quick` has no burst and no unanswered call. `leftOut` in `result.json` names each kind that could not run.',
     '## For requests',
     ofRequests(kinds.filter((kind) => !needsServer(kind))),
-    'A **burst that fills a pool** has up to 64 requests, so it cannot fill a larger pool. [Deadlocks inside one statement](test.md#deadlocks-inside-one-statement) have rules of their own.',
+    'A **burst that fills a pool** has up to 64 requests, so it cannot fill a larger pool. After a deadlock, a pool of Node.js other than that of `pg` gets 65 s for its own timeout. [Deadlocks inside one statement](test.md#deadlocks-inside-one-statement) have rules of their own.',
     '## For a running server',
     '[`test`](../tests.md) has none of these. [Jobs and timers](../background.md) have rules of their own.',
     ofRequests(kinds.filter(needsServer)),

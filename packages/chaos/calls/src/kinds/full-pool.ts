@@ -62,11 +62,14 @@ async function fill(context: Context, use: PoolUse): Promise<Attempt | null> {
  */
 async function endWaitingRequests(context: Context, { states }: Burst): Promise<void> {
   const { recorder, processes, plain } = context;
-  for (let round = 0; round < REQUESTS.most && recorder.reading.inTransaction.length > 0; round++) {
+  for (let round = 0; round < REQUESTS.most; round++) {
+    await recorder.begin();
     await processes.restartAll();
     recorder.touch();
     await recorder.rest(WAITS.burst.deadlockMs, 'burst');
+    if (recorder.trace.length === 0) break;
   }
   const unserved = await untilServed(context, entryIn(plain), states[0]!, 0);
-  if (unserved?.meaning === 'timeout') await recorder.listen('recovery', WAITS.recovery.ms, 'the timeout of a full pool');
+  if (unserved?.meaning === 'timeout')
+    await recorder.listen('recovery', WAITS.recovery.ms, 'the timeout of a full pool');
 }

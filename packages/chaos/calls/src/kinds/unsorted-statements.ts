@@ -3,7 +3,6 @@ import type { Attempt } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import { callsOf, entryIn, firstSampleOf } from '../instruments/harness/sampler.ts';
 import { type Call, isSameTable } from '../instruments/trace/call.ts';
-import { COPIES } from '../plan/request-pairs.ts';
 import type { Context } from './attempts/context.ts';
 import {
   deadlockCase,
@@ -48,7 +47,7 @@ export const unsortedStatements: Kind<AtCall, { statements: readonly Call[] }> =
     const calls = callsOf(context.plain);
     const meeting: Meeting = {
       scenario: { origin: context.plain.scenario.origin, entries: [entry, entry] },
-      names: [entry.name, COPIES.duplicate],
+      names: [entry.name, 'its duplicate'],
       calls: [calls, calls],
       held: 0,
       statement: point,

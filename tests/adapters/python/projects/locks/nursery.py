@@ -37,7 +37,8 @@ def order():
 @app.post("/deliveries")
 def deliver():
     kinds = request.json["kinds"] if BUG else sorted(request.json["kinds"])
-    upsert = "insert into stock select unnest(cast(:kinds as text[])), 1 on conflict (kind) do update set pots = stock.pots + 1"
+    upsert = """insert into stock select unnest(cast(:kinds as text[])), 1
+        on conflict (kind) do update set pots = stock.pots + 1"""
     with engine.begin() as db:
         db.execute(text(upsert), {"kinds": kinds})  # the unsorted upsert
     return "", 201

@@ -99,7 +99,12 @@ export async function stageDeadlock(context: Context, meeting: Meeting, method: 
   const [original] = keys;
   const store = (await storesOf(application, run.cluster)).find(({ name }) => name === statement.dependency);
   const locks = original === undefined ? undefined : await store?.own.openRowLocks(statement.database, table, original);
-  if (locks === undefined) return leftOut(context, statement, `the run's own server shows no row of ${table} that it changes and that has a primary key`);
+  if (locks === undefined)
+    return leftOut(
+      context,
+      statement,
+      `the run's own server shows no row of ${table} that it changes and that has a primary key`,
+    );
   try {
     const copies = method.rows - keys.length;
     while (keys.length < method.rows) {
