@@ -1,9 +1,10 @@
+import { traitsOf } from '@qflow/protocols';
 import { type Call, isSameTable } from '../../instruments/trace/call.ts';
 
 // The order in which one statement of PostgreSQL locks its rows, as far as its shape tells.
 
 const isCandidate = ({ protocol, isEmpty, isOfJob, outcome, hasSeveralStatements }: Call): boolean =>
-  protocol === 'postgres' && outcome === 'ok' && !isEmpty && !isOfJob && !hasSeveralStatements;
+  traitsOf(protocol).offersRowLocks === true && outcome === 'ok' && !isEmpty && !isOfJob && !hasSeveralStatements;
 
 const upsert = /\binsert into .* on conflict\b.* do update\b/;
 const updateFromList = /\bupdate .* from (\(values\b|\(select unnest\b|unnest\b)/;
