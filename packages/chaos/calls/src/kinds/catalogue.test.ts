@@ -52,9 +52,11 @@ test('every kind plans cases that run alike from their JSON', async () => {
   expect(await outcomesOfAll()).toEqual(usual);
   // No simulated store is rewound. That kind has the specs of `pair-races`.
   // `unsorted-locks` needs a foreign key, which no simulated store has. The tests of pairs run that kind on PostgreSQL.
-  // The kinds that change data or borrow events need recorded requests. `changed-data.long.test.ts` runs them.
-  const ofRecordings = ['limit-races', 'missing-row-races', 'flag-races', 'late-events'];
-  expect([...idle].map(({ name }) => name).filter((name) => !ofRecordings.includes(name))).toEqual([
+  // These need a paused test, recorded requests or a real PostgreSQL, so the long tests of the adapters run them.
+  const ofData = ['limit-races', 'missing-row-races', 'flag-races', 'late-events'];
+  const ofLocks = ['reversed-upserts', 'ordered-locks', 'unsorted-statements', 'savepoint-faults', 'full-pool'];
+  const others = [...idle].map(({ name }) => name).filter((name) => ![...ofData, ...ofLocks].includes(name));
+  expect(others).toEqual([
     'unsorted-locks',
     'job-races',
   ]);

@@ -5,6 +5,7 @@ import { callFaults } from './call-faults.ts';
 import { firstUseFaults } from './first-use-faults.ts';
 import { firstUseRaces } from './first-use-races.ts';
 import { flagRaces } from './flag-races.ts';
+import { fullPool } from './full-pool.ts';
 import { heldReads } from './held-reads.ts';
 import { idleConnections } from './idle-connections.ts';
 import { invariant } from './invariant.ts';
@@ -16,6 +17,7 @@ import type { Kind } from './kind.ts';
 import { lateEvents } from './late-events.ts';
 import { limitRaces } from './limit-races.ts';
 import { missingRowRaces } from './missing-row-races.ts';
+import { orderedLocks } from './ordered-locks.ts';
 import { otherItem } from './other-item.ts';
 import { overlappingJobs } from './overlapping-jobs.ts';
 import { pairRaces } from './pair-races.ts';
@@ -24,12 +26,15 @@ import { readFaults } from './read-faults.ts';
 import { redeliveries } from './redeliveries.ts';
 import { refusedLogins } from './refused-logins.ts';
 import { repeat } from './repeat.ts';
+import { reversedUpserts } from './reversed-upserts.ts';
+import { savepointFaults } from './savepoint-faults.ts';
 import { series } from './series.ts';
 import type { Starting } from './start/oracle.ts';
 import { timerFaults } from './timer-faults.ts';
 import { timerRaces } from './timer-races.ts';
 import { unansweredCall } from './unanswered-call.ts';
 import { unsortedLocks } from './unsorted-locks.ts';
+import { unsortedStatements } from './unsorted-statements.ts';
 import { variantRaces } from './variant-races.ts';
 
 /** The kinds for an entry. Cases of one rank run in this order. */
@@ -41,6 +46,9 @@ export const kinds: readonly Kind[] = [
   missingRowRaces,
   flagRaces,
   unsortedLocks,
+  reversedUpserts,
+  orderedLocks,
+  unsortedStatements,
   otherItem,
   heldReads,
   jobRaces,
@@ -48,6 +56,7 @@ export const kinds: readonly Kind[] = [
   timerRaces,
   overlappingJobs,
   callFaults,
+  savepointFaults,
   kills,
   jobKills,
   readFaults,
@@ -60,6 +69,7 @@ export const kinds: readonly Kind[] = [
   idleConnections,
   refusedLogins,
   burst,
+  fullPool,
   firstUseRaces,
   firstUseFaults,
 ];
