@@ -67,6 +67,7 @@ target:
   commands: By name, the [commands that a scheduler runs](../commands.md). `races` and `calls` test them.
   redelivered: Endpoints and operations [whose sender repeats its requests](../background.md#webhooks).
   restarts: With `false`, `calls` cuts the connections of a caller instead of killing it.
+  singleProcess: With `true`, the application runs in one process in production, so `races` trusts a [lock in its memory](../timing.md#a-lock-in-memory).
   tests: In place of `start`, the command of [tests that call the application in their own process](../tests.md).
   traffic: A command whose [requests are recorded](../traffic.md) for `races` and `calls`, or `manual`.
   outside: The [hosts that the application may call](../outside.md), each with `stub`, `record`, `refuse` or a map. All others are refused.

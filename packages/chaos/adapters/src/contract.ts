@@ -152,6 +152,8 @@ export const HEADERS = {
   retryJob: 'x-qflow-retry-job',
   /** On the response to it: its queue would deliver the message again. */
   comesAgain: 'x-qflow-comes-again',
+  /** On a request that has told of a `replica-read`: its replicas keep the state from before it, until it waits for them. */
+  lag: 'x-qflow-lag',
 } as const;
 
 /** This `context` lets a pause with `hasDjango` serve a request, although its test has sent none. */
@@ -165,6 +167,9 @@ export const RESET_PATH = '/.qflow-chaos/reset';
 
 /** A request to this path, followed by the `address` of a `Call`, makes that call in any pause. Its body has the arguments by their names. */
 export const CALL_PATH = '/.qflow-chaos/call/';
+
+/** A POST to this path, followed by the name of a `traced` job, delivers that job. It gets 404 where the fork has none that it can run. */
+export const JOB_PATH = '/.qflow-chaos/job/';
 
 /** Matches the path of a test, or of a file that only serves tests, from the root of the project. Python reads this pattern too. */
 export const TEST_CODE = new RegExp(

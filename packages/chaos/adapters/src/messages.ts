@@ -129,8 +129,16 @@ export const messageSchemas = {
   /**
    * Returns after the cases, with the stores as they were. Meanwhile `port` serves concurrent HTTP requests as the test's client
    * would, and answers an exception with 500. With `forks`, a reset kills the fork that serves, also in the middle of a request.
+   * `secondPort` serves as `port` does, from another fork, which starts at its first request and ends at the reset.
    */
-  pause: z.object({ port, resetPort: port, forks: z.boolean(), tellsIdle: flag, hasDjango: flag }),
+  pause: z.object({
+    port,
+    resetPort: port,
+    secondPort: optional(port),
+    forks: z.boolean(),
+    tellsIdle: flag,
+    hasDjango: flag,
+  }),
   /**
    * `transaction`: that of the test cannot be committed. `hidden-transaction`: it hides where that of the application begins.
    * `other-task`: a task in the background keeps one open. `event-loop`: that of the application cannot run in a fork.
@@ -149,6 +157,17 @@ export const messageSchemas = {
   }),
   /** In a pause, before the response: a request has used something that the tests replace. Each mail and job counts. No name has data. */
   replaced: z.object({ kind: z.enum(['mock', 'mail', 'job', 'cache', 'limit']), name }),
+  /** In a fork, between two calls of a request: an event that no proxy can see. */
+  traced: z.discriminatedUnion('kind', [
+    // The first job of this name has been queued, and a worker may take it at once. The innermost frame comes first.
+    z.object({
+      kind: z.literal('job'),
+      name,
+      frames: z.array(z.object({ function: name, file: z.string(), line: z.int() })).readonly(),
+    }),
+    // The request has written, and its next statement goes to a replica.
+    z.object({ kind: z.literal('replica-read') }),
+  ]),
   /** In a pause: the stack of an uncaught error, as the runtime prints it. `isFatal`: it would have ended a real server. */
   error: z.object({ stack: z.string(), summary: firstLine, isFatal: z.boolean() }),
 

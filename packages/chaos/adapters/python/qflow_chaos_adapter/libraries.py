@@ -53,6 +53,7 @@ _HOOKS = {
     "django.db.backends.postgresql.schema": "stores.django_extensions:create_for_models",
     "django.db.backends.postgresql.creation": "stores.django_extensions:create_for_queries",
     "django.db.backends.base.base": ("transactions.django:install stores.django:keep_open pause.functions_run:install"),
+    "django.db.backends.utils": "forks.replicas:install",
     "sqlalchemy": "transactions.sqlalchemy:install",
     "sqlalchemy.orm": "transactions.sqlalchemy_scopes:install transactions.sqlalchemy_sessions:install",
     "anyio._backends._asyncio": "forks.anyio:install",

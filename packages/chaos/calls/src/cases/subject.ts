@@ -27,6 +27,10 @@ export interface Subject {
   followUps?(): readonly FollowUp[];
   /** Reads that work in its state, and that may query its tables in several calls. */
   readsBeside?(): readonly Entry[];
+  /** Reads that a cache serves under keys which the entry changes. */
+  cachedReads?(): readonly CachedRead[];
+  /** The delivery of a job that the entry has just queued in a paused test. */
+  queuedJob?(name: string): Entry;
   twoItems?(): readonly TwoItems[];
   /** A read whose origin has the effect of the entry. */
   read?(plain: Reference): Entry | undefined;
@@ -59,6 +63,12 @@ export interface Pair extends Scenario {
 export interface FollowUp extends Pair {
   /** The state before the second entry, which has the effect of the first. */
   readonly afterFirst?: Origin;
+}
+
+export interface CachedRead {
+  readonly entry: Entry;
+  /** The shapes of those keys. */
+  readonly keys: readonly string[];
 }
 
 type Send = () => Promise<Reply>;

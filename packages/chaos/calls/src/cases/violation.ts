@@ -1,3 +1,4 @@
+import type { SourceFrame } from '@qflow/adapters';
 import type { NodeEvent } from '@qflow/checkers';
 import { groupsOf, type TracedCall } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
@@ -82,6 +83,8 @@ interface Evidence {
   crash: { exit: NodeEvent; how: string; error?: string | undefined };
   'deleted-twice': BothAccepted;
   doubled: Compared & { repeats: readonly Line[] };
+  /** The subject is the job. `raised`: the class of its last exception. `frames` have queued it. */
+  'early-job': Compared & { raised: string | undefined; frames: readonly SourceFrame[] };
   'endless-key': object;
   /** `isInBody`: the status is that of a success, as with GraphQL. */
   'error-in-race': { sender: Sender; status: number; isOnPurpose: boolean; isInBody?: boolean };
@@ -124,7 +127,10 @@ interface Evidence {
   'repeated-run': Compared & { repeats: readonly Line[] };
   'response-in-race': Compared;
   'single-use-command': FailedStart;
-  'stale-read': Compared & { after: 'race' | 'success' | 'failure' };
+  /** `eviction` has changed the cache before the commit. */
+  'stale-read': Compared & { after: 'race' | 'success' | 'failure'; eviction?: Call | undefined };
+  /** `reads` go to a replica after the request's own write. `failure`: its status, unless it was acknowledged. */
+  'stale-replica': Compared & { reads: readonly Call[]; failure: number | undefined };
   /** `stalled` is the first call of another request or its job that waits for the unanswered one. */
   'stalled-work': { stalled: TracedCall };
   /** Without a status, the retry was acknowledged. `leftover` is the warning about the state before it. */
@@ -159,6 +165,8 @@ export type Violation<Name extends RuleName = RuleName> = {
       readonly brokenRead?: { readonly name: string; readonly status: number };
       /** Without that read it would have been a note. */
       readonly isRaisedByRead?: boolean;
+      /** In one process the requests of its race wait for each other. */
+      readonly needsTwoProcesses?: boolean;
     };
 }[Name];
 

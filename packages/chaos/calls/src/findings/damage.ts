@@ -57,6 +57,7 @@ function triggerOf(occurrence: Occurrence): Damage['trigger'] {
   const { rule, when, effect } = occurrence.violation;
   if (isRace(occurrence) || ['racing-starts', 'overlapping-jobs', 'foreign-read', 'unsorted-locks'].includes(rule))
     return 'race';
+  if (rule === 'early-job' || rule === 'stale-replica') return 'race';
   if (when === 'retried' || rule === 'stuck-retry' || rule === 'blocked-retry') return 'retry';
   if (occurrence.point === undefined && occurrence.requests !== undefined) return 'retry';
   return effect?.after === 'success' ? 'acknowledged fault' : 'fault';

@@ -1,6 +1,7 @@
 import { type CallStep, hasCall, type Step } from '../cases/steps.ts';
 import { type Call, isAmong, keyOf } from '../instruments/trace/call.ts';
 import { deadlockIn, faultedLane, isRace, type Occurrence } from './occurrence.ts';
+import { namedCallsOf } from './timing-calls.ts';
 import { conditionOf } from './traits.ts';
 import { harmfulFailureIn, writesAny, wrongRowsIn } from './wrong-rows.ts';
 
@@ -21,6 +22,8 @@ export function decisiveCalls(occurrence: Occurrence): readonly Decisive[] {
     const step = steps.filter(hasCall).find(({ call }) => keyOf(call) === keyOf(violation.lock))!;
     return [{ step, remark: 'Each pass locks a further row here.', isCheck: false }];
   }
+  const named = namedCallsOf(occurrence);
+  if (named !== undefined) return named.map(([step, remark]) => ({ step, remark, isCheck: false }));
   const candidates = isRace(occurrence) ? ofRace(occurrence) : ofFault(occurrence);
   return candidates.flatMap(([step, remark, isCheck = false], place) =>
     step === undefined || candidates.findIndex(([other]) => other === step) < place

@@ -9,6 +9,9 @@ import { ruleOf } from './rules/catalogue.ts';
 import type { Diagnosis } from './rules/rule.ts';
 import { sentenceOf } from './wording.ts';
 
+const TWO_PROCESSES =
+  'It needs two processes, since in one the requests wait for each other. If production has only one, add under "target": singleProcess: true';
+
 /** The words of a finding leave out the noise beside its data. Its id and its damage keep that noise, since users' files hold them. */
 export function withoutNoise(occurrence: Occurrence): Occurrence {
   const { violation } = occurrence;
@@ -51,6 +54,7 @@ export function excuseOf(occurrence: Occurrence): string | undefined {
     return `Only a note, since the other data is right. To fail on it, add under "target": compare: ${listOf(noiseAmongRows(violation))}`;
   const ofRule = ruleOf(violation).excuse?.(violation);
   if (!isFailure(violation)) return ofRule;
+  if (violation.needsTwoProcesses) return adviceOnGuesses(occurrence) ?? TWO_PROCESSES;
   return adviceOnGuesses(occurrence) ?? ofRule ?? adviceToIgnore(withoutNoise(occurrence));
 }
 

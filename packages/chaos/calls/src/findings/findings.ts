@@ -117,7 +117,9 @@ export class Findings {
     // The steps and `again` have to show the damage that is new.
     const rankOf = (one: RecordedFinding): number =>
       STATUSES.indexOf(this.#statusOf(one)) * consequences.length + consequences.indexOf(one.consequence);
-    const isShown = first === undefined || rankOf(own) < rankOf(first.finding);
+    const needsFewerProcesses =
+      first?.occurrence.violation.needsTwoProcesses && !occurrence.violation.needsTwoProcesses;
+    const isShown = first === undefined || rankOf(own) < rankOf(first.finding) + (needsFewerProcesses ? 1 : 0);
     if (isShown) this.#unlocated.set(own.id, occurrence);
     const writers = (occurrence.requests ?? []).flatMap(({ name, isNoEndpoint }) => (isNoEndpoint ? [] : name));
     this.#record(isShown ? occurrence : first.occurrence, {

@@ -60,6 +60,12 @@ export class Locator {
   }
 
   async placesOf(occurrence: Occurrence): Promise<readonly CodePlace[]> {
+    const { violation } = occurrence;
+    if (violation.rule === 'early-job') {
+      const sources = await this.#files();
+      const frames = await sources.withoutRelays(await sources.ofCall({ frames: violation.frames, isInTests: true }));
+      return this.#placeOf(frames, 'The job is queued here, and a worker may take it before the commit.');
+    }
     const places: CodePlace[] = [];
     for (const { step, remark, isCheck } of decisiveCalls(occurrence)) {
       const { shape, comment } = step.call;

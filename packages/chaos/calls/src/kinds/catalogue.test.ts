@@ -52,5 +52,7 @@ test('every kind plans cases that run alike from their JSON', async () => {
   expect(await outcomesOfAll()).toEqual(usual);
   // No simulated store is rewound. That kind has the specs of `pair-races`.
   // `unsorted-locks` needs a foreign key, which no simulated store has. The tests of pairs run that kind on PostgreSQL.
-  expect([...idle].map(({ name }) => name)).toEqual(['unsorted-locks', 'job-races']);
+  // The kinds of timing need recorded requests, and have their own tests with the adapters.
+  const ofTiming = ['cached-reads', 'replica-lag', 'early-jobs'];
+  expect([...idle].map(({ name }) => name)).toEqual(['unsorted-locks', ...ofTiming, 'job-races']);
 });

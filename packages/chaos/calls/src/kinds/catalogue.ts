@@ -1,7 +1,9 @@
 import type { CaseSpec } from '../cases/case.ts';
 import { blindJobs } from './blind-jobs.ts';
 import { burst } from './burst.ts';
+import { cachedReads } from './cached-reads.ts';
 import { callFaults } from './call-faults.ts';
+import { earlyJobs } from './early-jobs.ts';
 import { firstUseFaults } from './first-use-faults.ts';
 import { firstUseRaces } from './first-use-races.ts';
 import { heldReads } from './held-reads.ts';
@@ -20,6 +22,7 @@ import { readFaults } from './read-faults.ts';
 import { redeliveries } from './redeliveries.ts';
 import { refusedLogins } from './refused-logins.ts';
 import { repeat } from './repeat.ts';
+import { replicaLag } from './replica-lag.ts';
 import { series } from './series.ts';
 import type { Starting } from './start/oracle.ts';
 import { timerFaults } from './timer-faults.ts';
@@ -36,6 +39,9 @@ export const kinds: readonly Kind[] = [
   unsortedLocks,
   otherItem,
   heldReads,
+  cachedReads,
+  replicaLag,
+  earlyJobs,
   jobRaces,
   blindJobs,
   timerRaces,

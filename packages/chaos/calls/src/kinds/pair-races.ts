@@ -10,7 +10,7 @@ import type { Context } from './attempts/context.ts';
 import type { AtCall, Kind } from './kind.ts';
 import { type Hold, holdsIn, type PairOutline } from './races/holds.ts';
 import { learnOrders, type Orders } from './races/orders.ts';
-import { raceOf } from './races/race.ts';
+import { raceInAnyProcesses } from './races/two-processes.ts';
 
 const NO_HOLD_FITS =
   'they reach the server as one call, so no hold fits between them; send them one by one for the test';
@@ -122,5 +122,5 @@ export const pairRaces: Kind<RaceSpec, { pairs: readonly Orders[] }> = {
     return { pairs: await learnPairs(context, context.subject.pairs(context.plain, context.sampler), 1) };
   },
   plan: ({ pairs }) => withBest(specsWithOwnRace(pairs)),
-  caseOf: (spec, context, { pairs }) => raceOf(context, pairs[spec.pair]!, spec),
+  caseOf: (spec, context, { pairs }) => raceInAnyProcesses(context, pairs[spec.pair]!, spec),
 };

@@ -68,6 +68,8 @@ export const requestsSchema = z.object({
   redelivered: names('must be a list of endpoints or operations, as in [POST /webhooks/*]').optional(),
   /** False: `calls` cuts the connections of a process instead of killing it. */
   restarts: z.boolean('must be true or false').optional(),
+  /** True: production has only one process, so `races` trusts a lock in its memory. */
+  singleProcess: z.boolean('must be true or false').optional(),
   /** Consent that `races` and `calls` read all data of these services, which the run has not started. */
   readState: names('must be a list of services, as in [db]').optional(),
 });

@@ -7,7 +7,7 @@ from json import dumps
 from ..hooks.originals import start_new_thread
 from ..tool import serving
 from ..tool.serving import Request, Response, Sender, Served
-from . import descriptors, exceptions, http, idle
+from . import descriptors, exceptions, http, idle, replicas
 
 SenderOf = Callable[[str], Sender]
 
@@ -41,6 +41,8 @@ def _handle(link: socket, sender_of: SenderOf) -> None:
         served.other_user = int(place)
     served.message_id = request.headers.pop("x-qflow-message", "")
     served.retry_job = unquote(request.headers.pop("x-qflow-retry-job", ""))
+    if request.headers.pop("x-qflow-lag", None):
+        replicas.lag(served)
     status, headers, body = _response_to(request, _sender_for(request, sender_of), served)
     if served.has_enqueued_retry:
         headers.append(("x-qflow-comes-again", "1"))

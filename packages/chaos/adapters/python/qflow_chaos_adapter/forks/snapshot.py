@@ -11,6 +11,7 @@ import warnings
 from _socket import socket
 from collections.abc import Callable
 from contextlib import suppress
+from functools import partial
 from os import _exit, close, fork, getpid, kill, killpg, pipe, read, setpgid, waitpid, write
 
 from .. import hooks
@@ -20,6 +21,7 @@ from ..network import connections
 from ..tool import run, serving, timeouts
 from ..tool.serving import Response
 from . import descriptors, http, server
+from .second import SecondProcess
 
 
 class Snapshot:
@@ -29,6 +31,7 @@ class Snapshot:
         self._requests, self._resets = http.listen(), http.listen()
         self.port: int = self._requests.getsockname()[1]
         self.reset_port: int = self._resets.getsockname()[1]
+        self.second = SecondProcess(lambda listener: _Worker(listener, partial(self._serve, listener=listener)))
         # The pipe also closes when the test process is killed.
         self._end_of_pause, self._lifeline = pipe()
         try:
@@ -37,6 +40,7 @@ class Snapshot:
             close(self._end_of_pause)
             self._requests.close()
             self._resets.close()
+            self.second.listener.close()
 
     def end(self) -> None:
         close(self._lifeline)
@@ -50,14 +54,18 @@ class Snapshot:
         worker = _Worker(self._requests, self._serve)
         try:
             while True:
-                ready = descriptors.readable(self._end_of_pause, self._resets.fileno(), worker.news, waits=True)
+                watched = (self._end_of_pause, self._resets.fileno(), worker.news, self.second.watched)
+                ready = descriptors.readable(*watched, waits=True)
                 if self._end_of_pause in ready:
                     return
                 if worker.news in ready:
                     worker.read_news()
+                elif self.second.watched in ready:
+                    self.second.attend()
                 else:
                     self._reset(worker)
         finally:
+            self.second.kill()
             worker.kill()
             self._journal.undo()
 
@@ -76,23 +84,23 @@ class Snapshot:
         # No server in production raises its warnings.
         warnings.simplefilter("ignore")
         own = {self._requests.fileno(), self._resets.fileno(), self._end_of_pause, self._journal.descriptor}
-        self._inherited = descriptors.detach(own)
+        self._inherited = descriptors.detach(own | {self.second.listener.fileno()})
         hooks.in_snapshot.fire()
 
-    def _serve(self, on_first_use: Callable[[], object]) -> None:
+    def _serve(self, on_first_use: Callable[[], object], listener: socket | None = None) -> None:
         self._resets.close()
         descriptors.unshare(self._inherited.files)
         # `random` takes a new seed by itself.
         if "numpy.random" in sys.modules:
             sys.modules["numpy.random"].seed()
         hooks.audit(connections.checks(self._inherited.listening) | files.checks(self._journal) | processes.checks())
-        server.serve(self._requests, self._sender_of, on_first_use)
+        server.serve(listener or self._requests, self._sender_of, on_first_use)
 
     def _reset(self, worker: "_Worker") -> None:
         link = http.accept(self._resets)
         if link is None:
             return
-        was_used = http.receive(link, seconds=5) is not None and worker.is_used()
+        was_used = http.receive(link, seconds=5) is not None and (self.second.kill() or worker.is_used())
         if was_used:
             worker.kill()
             self._journal.undo()

@@ -3,19 +3,21 @@
 from typing import Any
 
 from .. import hooks
-from . import report_job
+from . import queued, report_job
 
 
 def report_tasks(module: Any) -> None:
     @hooks.wrap_in_forks(module.Task, "apply_async")
-    def skip(_original: Any, task: Any, /, *_args: Any, **options: Any) -> Any:
-        return _pending(task.name, options)
+    def skip(_original: Any, task: Any, /, args: Any = None, kwargs: Any = None, *_more: Any, **options: Any) -> Any:
+        return _kept(task, args, kwargs, options)
 
 
 def report_tasks_by_name(module: Any) -> None:
     @hooks.wrap_in_forks(module.Celery, "send_task")
-    def skip(_original: Any, _app: Any, /, name: str, *_args: Any, **options: Any) -> Any:
-        return _pending(name, options)
+    def skip(_original: Any, app: Any, /, name: str, args: Any = None, kwargs: Any = None, *more: Any, **options: Any) -> Any:
+        # A third argument is the countdown.
+        is_known = name in app.tasks and not any(more)
+        return _kept(app.tasks[name], args, kwargs, options) if is_known else _pending(name, options)
 
 
 def report_workflows(canvas: Any) -> None:
@@ -26,6 +28,14 @@ def report_workflows(canvas: Any) -> None:
 
     for kind in (canvas._chain, canvas.group, canvas.chord):
         hooks.wrap_in_forks(kind, "apply_async")(skip)
+
+
+def _kept(task: Any, args: Any, kwargs: Any, options: dict[str, Any]) -> Any:
+    result = _pending(task.name, options)
+    if not options.get("countdown") and not options.get("eta"):
+        parts = (task, result.id, options.get("headers"))
+        queued.keep(task.name, queued.Job("celery", parts, tuple(args or ()), dict(kwargs or {})))
+    return result
 
 
 def _pending(name: str, options: dict[str, Any]) -> Any:

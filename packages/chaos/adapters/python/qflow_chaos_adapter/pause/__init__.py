@@ -113,6 +113,9 @@ def hold(send: Sender) -> None:
         tool.before_exit.append(snapshot.end)
         try:
             ports = {"port": snapshot.port, "resetPort": snapshot.reset_port}
+            # The locks of fakeredis lie in memory, and stand for those of a server.
+            if "fakeredis" not in sys.modules:
+                ports["secondPort"] = snapshot.second.port
             abilities = {"tellsIdle": not idle.has_other_threads(), "hasDjango": "django.test" in sys.modules}
             tool.tell("pause", **ports, **abilities, forks=True)
         finally:

@@ -10,6 +10,7 @@ import type {
   RecordedRequest,
   Reply,
   State,
+  Timing,
 } from '../../instruments/harness/entry.ts';
 import type { Instruments } from '../../instruments/harness/instruments.ts';
 import { type HttpRequest, type HttpResponse, jsonIn } from '../../instruments/http/message.ts';
@@ -30,9 +31,12 @@ export async function sendRecorded(instruments: Instruments, request: HttpReques
 }
 
 /** The second lane goes to the second server, where there is one. */
-async function sendOnce({ run, application, requester, sandbox }: Instruments, request: HttpRequest, lane = 0) {
+async function sendOnce(instruments: Instruments, request: HttpRequest, lane = 0, timing: Timing = {}) {
+  const { run, application, requester, sandbox } = instruments;
   const { servers, timeoutMs } = requester;
-  const send = () => replay(run, application, servers[lane % servers.length]!, request, timeoutMs);
+  const server = (timing.isInSecondProcess && sandbox?.secondProcess?.()) || servers[lane % servers.length]!;
+  const headers = { ...request.headers, ...(timing.hasLaggingReplicas && { [HEADERS.lag]: '1' }) };
+  const send = () => replay(run, application, server, { ...request, headers }, timeoutMs);
   const response = await (sandbox?.during(send) ?? send());
   if (typeof response === 'string')
     return { body: null, response: undefined, ...httpStatus(0, response === 'timeout') };
@@ -73,9 +77,9 @@ export function recordedEntry(
   }
   /** Of its first run, which has no race and no fault. A job may put itself off between its steps. */
   let usualDeliveries: number | undefined;
-  async function deliver(message: HttpRequest, lane: number, retries: boolean) {
+  async function deliver(message: HttpRequest, lane: number, retries: boolean, timing: Timing) {
     const most = retries ? undefined : usualDeliveries;
-    const { end, deliveries } = await untilSettled(() => sendOnce(instruments, message, lane), most);
+    const { end, deliveries } = await untilSettled(() => sendOnce(instruments, message, lane, timing), most);
     usualDeliveries ??= deliveries;
     return end;
   }
@@ -86,8 +90,8 @@ export function recordedEntry(
   const entry: Entry = {
     ...given,
     input: canVary ? { text: `${url}\n${body.toString('latin1')}`, entryWith } : undefined,
-    async invoke(state, lane, { retries } = { retries: true }) {
-      const { response, ...end } = await deliver(messageIn(state, lane), lane, retries);
+    async invoke(state, lane, { retries, ...timing } = { retries: true }) {
+      const { response, ...end } = await deliver(messageIn(state, lane), lane, retries, timing);
       const outcome = response && accepts(response) && !comesAgain(response) ? 'accepted' : 'unknown';
       const more = response && outcome === 'accepted' && onAccepted?.(response, state);
       return {
@@ -101,6 +105,7 @@ export function recordedEntry(
         isDropped: outcome !== 'accepted' && isDropped(response),
         hasToken: response && outcome === 'accepted' && hasNewToken(response, request),
         hasFailedAfterwards: response?.headers[HEADERS.lateError] !== undefined,
+        events: instruments.sandbox?.events,
         ...end,
       };
     },

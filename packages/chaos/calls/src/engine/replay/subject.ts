@@ -6,6 +6,8 @@ import { hasData, queriesOf } from '../../instruments/trace/call.ts';
 import type { Outline } from '../../kinds/kind.ts';
 import { type Exchange, isSuccess, type Write } from '../../plan/model/exchange.ts';
 import { byRelevance, COPIES, type Copy, followUpsIn, type RequestPair } from '../../plan/request-pairs.ts';
+import { queuedJobEntry } from '../entries/queued-job.ts';
+import { cachedReadsOf } from './cached-reads.ts';
 import { controlReplays } from './controls.ts';
 import type { Replayable } from './replayable.ts';
 import { Replayer } from './replayer.ts';
@@ -59,6 +61,11 @@ export class Subjects {
       },
       followUps: () => this.#followUpsOf(sample),
       readsBeside: () => readsBeside(this.#recording, sample).map((read) => replayer.readOf(read, sample)),
+      cachedReads: () =>
+        cachedReadsOf(this.#recording, sample)
+          .filter(({ read }) => replayer.isKept(read))
+          .map(({ read, keys }) => ({ entry: replayer.readOf(read, sample), keys })),
+      queuedJob: (job) => queuedJobEntry(this.#recording.instruments, entry, sample.invocation, job),
       twoItems: () => this.#readsOfTwoItems(sample).map(([own, other]) => this.#twoItemsOf(sample, own, other)),
       read: () => this.#faultedRead(sample).map((read) => replayer.readOf(read, sample))[0],
       firstUse: (plain) => {

@@ -36,6 +36,8 @@ const sending =
 
 /** Their twins are in `job-end.test.ts`, and those of commands and of locks run on real stores. */
 const elsewhere: readonly RuleName[] = ['failed-job', 'repeated-run', 'repaired-by-command', 'unsorted-locks'];
+/** They need a paused test, and `tests/adapters/python/timing.long.test.ts` has their twins and their ids. */
+const ofTiming: readonly RuleName[] = ['early-job', 'stale-replica'];
 
 const twins: Partial<Record<RuleName, Twins>> = {
   'both-accepted': ['races', (bug) => readThenWrite(() => !bug, 60)],
@@ -436,5 +438,5 @@ describe.each(Object.entries(twins))('%s', (rule, [suite, program, alsoBroken = 
 });
 
 test('every rule has its twins', () => {
-  expect([...Object.keys(twins), ...elsewhere].sort()).toEqual(Object.keys(all).sort());
+  expect([...Object.keys(twins), ...elsewhere, ...ofTiming].sort()).toEqual(Object.keys(all).sort());
 });

@@ -6,6 +6,7 @@ import { brokenStart } from './broken-start.ts';
 import { crash } from './crash.ts';
 import { deletedTwice } from './deleted-twice.ts';
 import { doubled } from './doubled.ts';
+import { earlyJob } from './early-job.ts';
 import { endlessKey } from './endless-key.ts';
 import { errorInRace } from './error-in-race.ts';
 import { eventOrder } from './event-order.ts';
@@ -43,6 +44,7 @@ import { responseInRace } from './response-in-race.ts';
 import type { Rule } from './rule.ts';
 import { singleUseCommand } from './single-use-command.ts';
 import { staleRead } from './stale-read.ts';
+import { staleReplica } from './stale-replica.ts';
 import { stalledWork } from './stalled-work.ts';
 import { stuckRetry } from './stuck-retry.ts';
 import { stuckTimer } from './stuck-timer.ts';
@@ -61,6 +63,7 @@ export const rules: { readonly [Name in RuleName]: Rule<Name> } = {
   crash,
   'deleted-twice': deletedTwice,
   doubled,
+  'early-job': earlyJob,
   'endless-key': endlessKey,
   'error-in-race': errorInRace,
   'event-order': eventOrder,
@@ -97,6 +100,7 @@ export const rules: { readonly [Name in RuleName]: Rule<Name> } = {
   'response-in-race': responseInRace,
   'single-use-command': singleUseCommand,
   'stale-read': staleRead,
+  'stale-replica': staleReplica,
   'stalled-work': stalledWork,
   'stuck-retry': stuckRetry,
   'stuck-timer': stuckTimer,

@@ -24,6 +24,10 @@ export const staleRead: Rule<'stale-read'> = {
   },
   cure: 'Change the cache only after the commit, and never put an older version over a newer one. If entries may be stale until they expire, state promises.within.',
   diagnose(occurrence, { race }) {
+    if (occurrence.violation.eviction !== undefined)
+      return {
+        title: `${faultedName(occurrence)} changes the cache before its commit, so ${occurrence.violation.subject} stays stale`,
+      };
     if (shownByReads(occurrence.violation).length === 0) return {};
     return {
       title: `${race} leaves a wrong state of ${shownTables(occurrence.violation)}, which a read shows`,

@@ -109,7 +109,7 @@ export class Sources {
   }
 
   /** As `own`, for the whole stack that an adapter gives. That also shows which installed package is the application. */
-  async ofCall({ frames: all, isInTests }: FailedCall): Promise<readonly Frame[]> {
+  async ofCall({ frames: all, isInTests }: Pick<FailedCall, 'frames' | 'isInTests'>): Promise<readonly Frame[]> {
     const frames = all.filter(({ file }) => !isLauncher(file) && !(isInTests && this.#isOfTests(file)));
     const found = await Promise.all(frames.map((frame) => this.#resolved(frame)));
     const ownAt = found.findIndex(Boolean);

@@ -1,3 +1,4 @@
+import type { Message } from '@qflow/adapters';
 import type { Json } from '@qflow/checkers';
 import type { Status } from '../effects/status.ts';
 import type { Words } from './words.ts';
@@ -20,7 +21,7 @@ export interface EntryBase {
    * @param lane its place among the entries of its scenario
    * @param options without `retries`, a task gets only as many deliveries as an undisturbed run needs
    */
-  invoke(state: State, lane: number, options?: { readonly retries: boolean }): Promise<Reply>;
+  invoke(state: State, lane: number, options?: { readonly retries: boolean } & Timing): Promise<Reply>;
   /** The entry that this one only varies or reads. Both have the same jobs. */
   readonly original?: Entry | undefined;
   /** The entry takes fields from the reply to the first entry of its scenario. */
@@ -28,6 +29,15 @@ export interface EntryBase {
   /** Absent where the input cannot be varied, as with an upload. */
   readonly input?: Input | undefined;
 }
+
+/** The ways in which a fork of a paused test can come closer to production. */
+export interface Timing {
+  readonly isInSecondProcess?: true;
+  readonly hasLaggingReplicas?: true;
+}
+
+/** An event inside a paused test that no proxy can see. @property timeNs on the run's clock, as those of calls are */
+export type TracedEvent = Message<'traced'> & { readonly timeNs: number };
 
 /** An event's sender may deliver it again: the file says so, or the entry looks like a webhook. */
 export type Redelivery = 'declared' | 'suspected';
@@ -135,6 +145,8 @@ export interface Reply extends Status {
   readonly hasToken?: boolean | undefined;
   /** The application has raised an error after it had sent this response. Only the adapter of a test can tell. */
   readonly hasFailedAfterwards?: boolean;
+  /** Of a paused test: those since its last rewind. */
+  readonly events?: readonly TracedEvent[] | undefined;
   /** Reads until the write shows as promised. Resolves with whether the first look was too early. */
   untilShown?(): Promise<boolean>;
   /** The read by which its caller follows its job. `isPromised` is false for an end that the file rules out. */

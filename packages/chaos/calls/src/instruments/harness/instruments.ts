@@ -1,4 +1,4 @@
-import { type CaseRun, caseEvents } from '@qflow/core';
+import { type CaseRun, type ClusterNode, caseEvents } from '@qflow/core';
 import type { Application } from '@qflow/systems';
 import type { HttpResponse } from '../http/message.ts';
 import { type OpenStore, Stores } from '../state/stores.ts';
@@ -8,6 +8,7 @@ import { WAITS, Waits } from '../trace/waits.ts';
 import { CaseLog } from './case-log.ts';
 import { Commands } from './commands.ts';
 import { Deferral } from './deferral.ts';
+import type { TracedEvent } from './entry.ts';
 import { asAdvice } from './internal-error.ts';
 import { Learnt } from './learnt.ts';
 import { OutsideCalls } from './outside-calls.ts';
@@ -32,6 +33,13 @@ export interface Sandbox extends PausedTest {
   restart(): Promise<void>;
   /** Surrounds each request, since its response may tell that no work is left. */
   during(send: () => Promise<HttpResponse | 'timeout' | 'broken'>): ReturnType<typeof send>;
+  /** Since the last rewind. */
+  readonly events?: readonly TracedEvent[];
+  /** The latest requests have met this refusal without a fault, so it spoils no later case. */
+  takeRefusal?(): object | undefined;
+  whyNoSecondProcess?(): string | undefined;
+  /** The server in a process that shares no memory with the first. It lasts until the next rewind. */
+  secondProcess?(): ClusterNode;
 }
 
 /** The time that a line of the application may take to reach its log. A fork reports each error before it responds. */

@@ -15,7 +15,7 @@ import type { Line } from '../../instruments/effects/masks.ts';
 import { isNamedNotice, isNamedPayment } from '../../instruments/effects/names.ts';
 import { isSent, isWrittenBy } from '../../instruments/effects/roles.ts';
 import { isError } from '../../instruments/effects/status.ts';
-import { type Call, isSame } from '../../instruments/trace/call.ts';
+import { type Call, hasData, isSame } from '../../instruments/trace/call.ts';
 import { isTurn } from '../../instruments/trace/unscheduled.ts';
 
 // Judges the stored state after one call of a request has failed. The rule is all or nothing.
@@ -71,13 +71,25 @@ export function judgeUnacknowledged(
   const { whole, none, grader } = expected;
   const left = grader.grade(none, found);
   const differences = grader.grade(whole, found);
-  if (allPairsIn(differences).length === 0) return [];
+  if (allPairsIn(differences).length === 0 || lacksOnlyJobsAfterCommit(differences, expected.calls, trace)) return [];
   // Excused rows count, or the chosen reads would decide whether it has stopped halfway.
   const isHalfway = allPairsIn(differences).some((pair) => isStored(pair) && pair[0] !== undefined);
   const effect = { after: 'failure', differences, ...(isHalfway && { left }) } as const;
   if (linesIn(left).length === 0) return withEffect({ ...effect, left }, minorIn(left, WITHOUT_REQUEST));
   if (differences.missing.length === 0) return withEffect(effect, judgeWhole(found, expected, differences));
   return withEffect(effect, judgePart(found, expected, trace, left, differences));
+}
+
+/**
+ * The request has failed between its last commit and the jobs that it queues afterwards, which the tests only count. That is the
+ * order which `early-job` asks for, and the client knows of the failure. `compare` still makes such a job count.
+ */
+function lacksOnlyJobsAfterCommit(differences: Graded, calls: readonly Call[], trace: readonly Call[]): boolean {
+  const last = calls.findLast(hasData);
+  const hasCommitted = last !== undefined && trace.some((call) => call.isDurable && isSame(call, last));
+  const isMissingJob = ({ pair: [expected, found], excuse }: Graded['minor'][number]): boolean =>
+    excuse === 'replaced' && found === undefined && expected!.fact.subject.startsWith('job ');
+  return hasCommitted && linesIn(differences).length === 0 && differences.minor.every(isMissingJob);
 }
 
 function judgePart(

@@ -24,7 +24,7 @@ import { hasYielded } from './yielding.ts';
 const rewoundRacesOf = once((context) => new RewoundRaces(context));
 
 const racedByPair = new WeakMap<Orders, Raced[]>();
-const racedOf = (orders: Orders): Raced[] => getOrInsert(racedByPair, orders, () => []);
+export const racedOf = (orders: Orders): Raced[] => getOrInsert(racedByPair, orders, () => []);
 
 export function raceOf(context: Context, orders: Orders, hold: Hold): Case {
   const { calls, callsAsSecond, serial, relearn, recheck } = orders;
@@ -44,16 +44,11 @@ export function raceOf(context: Context, orders: Orders, hold: Hold): Case {
 
 /** Runs the race, and gives the means to judge it. Null: its call was not made. */
 async function raced(context: Context, execution: Execution, orders: Orders, hold: Hold) {
-  const { sampler, requester, log } = context;
+  const { sampler } = context;
   const interleaving = await (hold.isBeforeJob ? holdWhileJobRuns : interleave)(context, execution, orders, hold);
   if (interleaving === null) return null;
   const { wait, midJob, steps } = interleaving;
   racedOf(orders).push({ hold, wait, steps });
-  if (wait === 'process' && !hold.point.isOfJob && requester.servers.length === 1)
-    log.leaveOut(
-      'races between two servers',
-      `a request waited inside the server, for a lock or a thread${context.sandbox ? '' : '; "nodes: 2" tests beyond that'}`,
-    );
   const expected = orders.expected();
   const calls = steps.flatMap(({ call }: Step) => call ?? []);
   async function look(): Promise<readonly Violation[]> {

@@ -32,6 +32,11 @@ def entry_of(wrapper: Any, task: Any = None) -> Entry | None:
     return entry_in("huey", wrapper.func, new_message=lambda own: _Message(task or wrapper.task_class(), own))
 
 
+def entry_of_queued(task: Any) -> Entry | None:
+    """The class of a task has the module and the name of its function."""
+    return entry_in("huey", type(task), new_message=lambda _: _Message(task, task.id))
+
+
 def install(api: Any) -> None:
     entry_makers["huey"] = entry_of
 

@@ -67,6 +67,12 @@ def entry_of(function: Any, retries: int | None = None) -> Entry | None:
     return _entry_of_job(function, job)
 
 
+def entry_of_queued(job: Any) -> Entry | None:
+    """The request may have stored the id of this job."""
+    setattr(job, _HAS_CHOSEN_ID, True)
+    return _entry_of_job(job.func, job)
+
+
 def follow_decorator(module: Any) -> None:
     @hooks.wrap(module.job, "__call__")
     def decorate(original: Any, decorator: Any, function: Any) -> Any:

@@ -32,8 +32,10 @@ export class PortForwards {
     const sandbox = this.#sandbox;
     if (sandbox === undefined) return pause;
     for (const entrance of this.#entrances) entrance.close();
-    this.#entrances = await Promise.all([pause.port, pause.resetPort].map((port) => sandbox.openEntrance(port)));
-    return { ...pause, port: this.#entrances[0]!.port, resetPort: this.#entrances[1]!.port };
+    const ports = [pause.port, pause.resetPort, pause.secondPort].filter((port) => port !== undefined);
+    this.#entrances = await Promise.all(ports.map((port) => sandbox.openEntrance(port)));
+    const [first, reset, second] = this.#entrances;
+    return { ...pause, port: first!.port, resetPort: reset!.port, secondPort: second?.port };
   }
 
   async close(): Promise<void> {

@@ -1,8 +1,9 @@
 import { HEADERS, type Message, RESET_PATH } from '@qflow/adapters';
 import { isNodeEvent } from '@qflow/checkers';
-import type { CaseRun, Cluster } from '@qflow/core';
+import type { CaseRun, Cluster, ClusterNode } from '@qflow/core';
 import type { Application } from '@qflow/systems';
 import type { CaseLog } from '../../../instruments/harness/case-log.ts';
+import type { TracedEvent } from '../../../instruments/harness/entry.ts';
 import { type Instruments, instrumentsOf, type Sandbox } from '../../../instruments/harness/instruments.ts';
 import type { Exit } from '../../../instruments/harness/processes.ts';
 import { send } from '../../../instruments/http/upstream.ts';
@@ -30,7 +31,11 @@ export class PausedServer implements Sandbox {
   /** The requests of this pause meet these refusals without a fault too. */
   readonly #usual = new Set<string>();
   #isCutting = false;
+  /** Stands for the second fork. That one never tells whether it is idle. */
+  #second: ClusterNode | undefined;
+  #hasReplacedCache = false;
 
+  events: readonly TracedEvent[] = [];
   /** The last error that the application has reported. */
   lastError: string | undefined;
 
@@ -43,6 +48,7 @@ export class PausedServer implements Sandbox {
     const locate: Cluster['locate'] = (node) => ({
       ...cluster.locate!(node),
       ...(node.name === this.#node && { url: `http://127.0.0.1:${this.#pause?.port}` }),
+      ...(node === this.#second && { url: `http://127.0.0.1:${this.#pause?.secondPort}` }),
     });
     const exits = () => [...run.exits(), ...this.#exits].sort((one, other) => one.event.time - other.event.time);
     const own = { ...run, cluster: Object.create(cluster, { locate: { value: locate } }), exits };
@@ -63,6 +69,7 @@ export class PausedServer implements Sandbox {
     this.hasToldIdle = false;
     this.#refusals = [];
     this.#usual.clear();
+    this.#hasReplacedCache = false;
   }
 
   /** Puts back the files, the mocks and, with forks, all memory. */
@@ -73,7 +80,24 @@ export class PausedServer implements Sandbox {
     const response = await send({ url: `http://127.0.0.1:${resetPort}` }, request, RESET_WITHIN_MS, signal);
     signal.throwIfAborted();
     if (Object(response).status !== 200) throw new Error('the process of its test has ended, or does not respond');
+    this.#second = undefined;
+    this.events = [];
   }
+
+  whyNoSecondProcess(): string | undefined {
+    if (!this.forks) return 'Node.js cannot fork a test';
+    const isFaked = this.#hasReplacedCache || this.#pause?.secondPort === undefined;
+    return isFaked ? 'the tests keep a cache in memory, whose locks all processes may share in production' : undefined;
+  }
+
+  secondProcess(): ClusterNode {
+    this.#second ??= { ...firstNodeOf(this.instruments.run.cluster) };
+    return this.#second;
+  }
+
+  readonly onTraced = (event: Message<'traced'>): void => {
+    this.events = [...this.events, { ...event, timeNs: this.instruments.run.cluster.clock.nowNs() }];
+  };
 
   readonly during: Sandbox['during'] = async (send) => {
     const requests = this.#requests;
@@ -84,12 +108,12 @@ export class PausedServer implements Sandbox {
     // The responses of a race may overtake each other.
     const isLast = wasAlone && place === requests.sent;
     const saysIdle = typeof response === 'object' && response.headers[HEADERS.idle] !== undefined;
-    this.hasToldIdle = isLast && saysIdle && this.isAlone && this.#pause?.tellsIdle === true;
+    this.hasToldIdle = isLast && saysIdle && this.isAlone && this.#pause?.tellsIdle === true && !this.#second;
     return response;
   };
 
   async isIdle(): Promise<boolean> {
-    if (!this.#pause?.tellsIdle || !this.isAlone) return false;
+    if (!this.#pause?.tellsIdle || !this.isAlone || this.#second) return false;
     const { port, token } = this.#pause;
     const request = {
       method: 'GET',
@@ -124,6 +148,7 @@ export class PausedServer implements Sandbox {
     const { log, stores } = this.instruments;
     const { what, why } = replacedPart(part);
     log.leaveOut(what, why);
+    if (part.kind === 'cache') this.#hasReplacedCache = true;
     if (part.kind === 'mail') stores.onReplaced('mail');
     if (part.kind === 'job') stores.onReplaced(`job ${part.name}`);
   };

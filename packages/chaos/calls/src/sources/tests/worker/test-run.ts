@@ -287,6 +287,7 @@ export class TestRun {
         server.onRefused(refusal);
       },
       replaced: server.onReplaced,
+      traced: server.onTraced,
       error: server.onError,
       pglite: (_, pid) => void this.#pidsWithPglite.add(pid),
       swapped: ({ store }, pid) => {

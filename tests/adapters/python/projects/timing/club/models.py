@@ -1,0 +1,13 @@
+from django.db import models
+
+
+class Member(models.Model):
+    name = models.TextField()
+
+
+class Badge(models.Model):
+    text = models.TextField()
+
+
+class Court(models.Model):
+    free = models.IntegerField()
