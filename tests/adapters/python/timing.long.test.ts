@@ -1,13 +1,11 @@
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { copyOf } from '../project.ts';
 import { project } from './environments.ts';
 
 vi.setConfig({ testTimeout: 900_000 });
 
-const club = async (tests: string, BUG: string) =>
-  copyOf(await project('timing', 'entries', `pytest -k test_${tests}`, 'postgres,redis', { BUG }));
+const club = async (tests: string, BUG: string, stores = 'postgres,redis') =>
+  copyOf(await project('timing', 'entries', `pytest -k test_${tests}`, stores, { BUG }));
 
 const all = (group: string, views: string, outcome: string) =>
   Object.fromEntries(views.split(' ').map((view) => [`POST /${group}/${view}`, outcome]));
@@ -57,21 +55,23 @@ describe.each([
   test('a replica lags until the request polls it, and another mirror does not', async () => {
     const ended = await (await club('replicas', BUG)).run('races');
 
-    const endpoints = { ...all('replicas', 'counted fetched polled', outcome), ...all('replicas', 'audited', 'passed') };
+    const endpoints = {
+      ...all('replicas', 'counted fetched polled', outcome),
+      ...all('replicas', 'audited', 'passed'),
+    };
     expect(ended, ended.said).toMatchObject({ status, endpoints });
     expect(ended.cases.filter((name) => name.includes('replica lags'))).toHaveLength(BUG === '1' ? 3 : 2);
-    expect(ended.failures.map(({ id }) => id)).toEqual(expect.arrayContaining([...ifBug(['REPLICA_ID'])]));
+    expect(ended.failures.map(({ id }) => id)).toEqual(expect.arrayContaining([...ifBug(['correct-reads-78e33c5e'])]));
   });
 });
 
 test('a finding in two processes repeats, and is gone where the application has only one', async () => {
-  const { cwd, run, again } = await club('locks', '1');
+  const { run, again } = await club('locks', '1');
   const flags = ['races', '--endpoint', 'POST /locks/in_memory'];
 
   const { failures } = await run(...flags);
   const repeated = again(failures[0]!.id);
-  writeFileSync(join(cwd, 'chaos.yaml'), 'target:\n  singleProcess: true\n');
-  const single = await run(...flags);
+  const single = await (await club('locks', '1', '')).run(...flags, 'single.yaml');
 
   expect(repeated.status, repeated.said).toBe(1);
   expect(single.status, single.said).toBe(0);

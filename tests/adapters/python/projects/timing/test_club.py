@@ -1,7 +1,7 @@
 from unittest import mock
 
 import pytest
-from club.models import Court, Member
+from club.models import Court, Member, Table
 from django.core.cache import cache
 
 pytestmark = pytest.mark.django_db(transaction=True, databases="__all__")
@@ -31,6 +31,7 @@ def test_caches(client):
 @pytest.mark.parametrize("view", ["in_memory", "in_cache"])
 def test_locks(client, view):
     Court.objects.create(free=1)
+    Table.objects.create(free=1)
     assert client.post(f"/locks/{view}").status_code == 200
 
 

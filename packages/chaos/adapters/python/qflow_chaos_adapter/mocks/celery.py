@@ -14,7 +14,9 @@ def report_tasks(module: Any) -> None:
 
 def report_tasks_by_name(module: Any) -> None:
     @hooks.wrap_in_forks(module.Celery, "send_task")
-    def skip(_original: Any, app: Any, /, name: str, args: Any = None, kwargs: Any = None, *more: Any, **options: Any) -> Any:
+    def skip(
+        _original: Any, app: Any, /, name: str, args: Any = None, kwargs: Any = None, *more: Any, **options: Any
+    ) -> Any:
         # A third argument is the countdown.
         is_known = name in app.tasks and not any(more)
         return _kept(app.tasks[name], args, kwargs, options) if is_known else _pending(name, options)

@@ -4,7 +4,7 @@ import { atEach, pieceOf } from '../pieces.ts';
 import type { Rule } from './rule.ts';
 
 export const earlyJob: Rule<'early-job'> = {
-  check: 'all-or-nothing',
+  check: 'serial-order',
   consequence: 'data',
   title: ({ who, subject }) => `${who} queues the job ${subject} before its data is committed`,
   sentence: ({ raised, mismatch }) =>

@@ -8,18 +8,18 @@ from django.core.cache import caches
 from django.db import transaction
 from django.http import HttpResponse
 
-from .models import Court
+from .models import Court, Table
 
 guard = threading.Lock()
 
 
 @transaction.atomic
-def book(courts):
-    court = courts.get()
-    if court.free < 1:
+def book(places):
+    place = places.get()
+    if place.free < 1:
         return HttpResponse(status=409)
-    court.free -= 1
-    court.save()
+    place.free -= 1
+    place.save()
     return HttpResponse()
 
 
@@ -30,12 +30,12 @@ def in_memory(_request):
 
 def in_cache(_request):
     """Sound in production, where all processes share this cache."""
-    while not caches["locks"].add("court", True):
+    while not caches["locks"].add("table", True):
         time.sleep(0.01)
     try:
-        return book(Court.objects)
+        return book(Table.objects)
     finally:
-        caches["locks"].delete("court")
+        caches["locks"].delete("table")
 
 
 VIEWS = (in_memory, in_cache)

@@ -11,3 +11,7 @@ class Badge(models.Model):
 
 class Court(models.Model):
     free = models.IntegerField()
+
+
+class Table(models.Model):
+    free = models.IntegerField()

@@ -1,0 +1,4 @@
+target:
+  singleProcess: true
+  services: { db: postgres, redis: redis }
+  tests: { run: python -m pytest }
