@@ -31,7 +31,7 @@ describe.each([
     expect(ended.cases.filter((name) => name.includes('after its job'))).toHaveLength(BUG === '1' ? 6 : 2);
     expect(ended.leftOut).toContain('the job club.jobs.with_program before the commit of POST /jobs/refused');
     expect(sourcesOf(ended)).toEqual(expect.arrayContaining([...ifBug(['with_lock.delay(request.POST["member"])'])]));
-    expect(ended.failures.map(({ id }) => id)).toEqual(expect.arrayContaining([...ifBug(['EARLY_ID'])]));
+    expect(ended.failures.map(({ id }) => id)).toEqual(expect.arrayContaining([...ifBug(['serial-order-25ce66ca'])]));
   });
 
   test('a cached read comes between a write and its commit', async () => {
