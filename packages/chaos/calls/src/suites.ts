@@ -16,7 +16,7 @@ import {
   outsideNamed,
 } from '@qflow/systems';
 import type { CheckName } from './findings/check-table.ts';
-import { callsReached, checkOf } from './findings/checks.ts';
+import { callsReached, checksOf } from './findings/checks.ts';
 import { runnableCommands } from './instruments/harness/commands.ts';
 import { instrumentsOf } from './instruments/harness/instruments.ts';
 import { isOfApplication } from './instruments/rewind/stores.ts';
@@ -242,6 +242,6 @@ function experimentOf(
     onlyIfNamed: true,
     workload: items(application),
     stopConditions: defaultStopConditions.filter(({ stop }) => stop.startsWith('host-')),
-    checks: [...names.map(checkOf), outsideNamed, ...ofCoverage],
+    checks: [...checksOf(names), outsideNamed, ...ofCoverage],
   };
 }

@@ -21,13 +21,19 @@ export interface RecordedFinding extends CaseFinding {
   readonly exit?: NodeEvent | undefined;
 }
 
-export const checkOf = (name: CheckName): Checker => ({
+/** The main check of an experiment also takes the findings of checks that it lacks, or those would fail no run. */
+export function checksOf(names: readonly CheckName[]): readonly Checker[] {
+  const main = names.find((name) => name !== 'lives');
+  return names.map((name) => checkOf(name, (check) => check === name || (name === main && !names.includes(check))));
+}
+
+const checkOf = (name: CheckName, isOwn: (check: CheckName) => boolean): Checker => ({
   name,
   ...checks[name],
   isFinalOnceFailed: true,
   advice: (evidence) => findingsOf({ evidence })[0]?.cure,
   check(history) {
-    const all = valuesOfEvents<RecordedFinding>(history, caseEvents.finding).filter(({ check }) => check === name);
+    const all = valuesOfEvents<RecordedFinding>(history, caseEvents.finding).filter(({ check }) => isOwn(check));
     // Each further case of a cause records its finding anew.
     const findings = [...new Map(all.map((one) => [one.id, one])).values()].sort(
       (one, other) => consequences.indexOf(one.consequence) - consequences.indexOf(other.consequence),

@@ -55,9 +55,9 @@ test('every kind plans cases that run alike from their JSON', async () => {
   // These need a paused test, recorded requests or a real PostgreSQL, so the long tests of the adapters run them.
   const ofData = ['limit-races', 'missing-row-races', 'flag-races', 'late-events'];
   const ofLocks = ['reversed-upserts', 'ordered-locks', 'unsorted-statements', 'savepoint-faults', 'full-pool'];
-  const others = [...idle].map(({ name }) => name).filter((name) => ![...ofData, ...ofLocks].includes(name));
-  expect(others).toEqual([
-    'unsorted-locks',
-    'job-races',
-  ]);
+  const ofTiming = ['cached-reads', 'replica-lag', 'early-jobs'];
+  const others = [...idle]
+    .map(({ name }) => name)
+    .filter((name) => ![...ofData, ...ofLocks, ...ofTiming].includes(name));
+  expect(others).toEqual(['unsorted-locks', 'job-races']);
 });

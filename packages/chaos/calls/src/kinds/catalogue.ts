@@ -1,7 +1,9 @@
 import type { CaseSpec } from '../cases/case.ts';
 import { blindJobs } from './blind-jobs.ts';
 import { burst } from './burst.ts';
+import { cachedReads } from './cached-reads.ts';
 import { callFaults } from './call-faults.ts';
+import { earlyJobs } from './early-jobs.ts';
 import { firstUseFaults } from './first-use-faults.ts';
 import { firstUseRaces } from './first-use-races.ts';
 import { flagRaces } from './flag-races.ts';
@@ -26,6 +28,7 @@ import { readFaults } from './read-faults.ts';
 import { redeliveries } from './redeliveries.ts';
 import { refusedLogins } from './refused-logins.ts';
 import { repeat } from './repeat.ts';
+import { replicaLag } from './replica-lag.ts';
 import { reversedUpserts } from './reversed-upserts.ts';
 import { savepointFaults } from './savepoint-faults.ts';
 import { series } from './series.ts';
@@ -51,6 +54,9 @@ export const kinds: readonly Kind[] = [
   unsortedStatements,
   otherItem,
   heldReads,
+  cachedReads,
+  replicaLag,
+  earlyJobs,
   jobRaces,
   blindJobs,
   timerRaces,

@@ -11,7 +11,7 @@ import type { AtCall, Kind } from './kind.ts';
 import { notingDamage } from './races/damaged-tables.ts';
 import { type Hold, holdsIn, type PairOutline } from './races/holds.ts';
 import { learnOrders, type Orders } from './races/orders.ts';
-import { raceOf } from './races/race.ts';
+import { raceInAnyProcesses } from './races/two-processes.ts';
 
 const NO_HOLD_FITS =
   'they reach the server as one call, so no hold fits between them; send them one by one for the test';
@@ -126,5 +126,6 @@ export const pairRaces: Kind<RaceSpec, { pairs: readonly Orders[] }> = {
     return { pairs: await pairsOf(context) };
   },
   plan: ({ pairs }) => withBest(specsWithOwnRace(pairs)),
-  caseOf: (spec, context, { pairs }) => notingDamage(pairs[spec.pair]!, raceOf(context, pairs[spec.pair]!, spec)),
+  caseOf: (spec, context, { pairs }) =>
+    notingDamage(pairs[spec.pair]!, raceInAnyProcesses(context, pairs[spec.pair]!, spec)),
 };

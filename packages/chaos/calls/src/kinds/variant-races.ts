@@ -11,7 +11,7 @@ import { type Context, once } from './attempts/context.ts';
 import type { Kind } from './kind.ts';
 import { learnPairs, type RaceSpec, specsOfPairs } from './pair-races.ts';
 import type { Orders } from './races/orders.ts';
-import { raceOf } from './races/race.ts';
+import { raceInAnyProcesses } from './races/two-processes.ts';
 import { withNeighbours, withReversedLists, withSwappedRows } from './races/varied-text.ts';
 
 /** So many numbers of a request are tried as its index. */
@@ -32,7 +32,7 @@ export const variantRaces: Kind<RaceSpec, { variants: readonly Orders[] }> = {
   dependsOnState: true,
   learn: async (context) => ({ variants: await variantsOf(context) }),
   plan: ({ variants = [] }) => specsOfPairs(variants),
-  caseOf: (spec, context, { variants }) => raceOf(context, variants[spec.pair]!, spec),
+  caseOf: (spec, context, { variants }) => raceInAnyProcesses(context, variants[spec.pair]!, spec),
 };
 
 async function variedPairs(context: Context): Promise<readonly Pair[]> {

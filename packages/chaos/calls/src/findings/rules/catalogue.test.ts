@@ -42,6 +42,8 @@ const elsewhere: readonly RuleName[] = [
   'unsorted-locks',
   'unsorted-statement',
 ];
+/** They need a paused test, and `tests/adapters/python/timing.long.test.ts` has their twins and their ids. */
+const ofTiming: readonly RuleName[] = ['early-job', 'stale-replica'];
 
 const twins: Partial<Record<RuleName, Twins>> = {
   'both-accepted': ['races', (bug) => readThenWrite(() => !bug, 60)],
@@ -442,5 +444,5 @@ describe.each(Object.entries(twins))('%s', (rule, [suite, program, alsoBroken = 
 });
 
 test('every rule has its twins', () => {
-  expect([...Object.keys(twins), ...elsewhere].sort()).toEqual(Object.keys(all).sort());
+  expect([...Object.keys(twins), ...elsewhere, ...ofTiming].sort()).toEqual(Object.keys(all).sort());
 });

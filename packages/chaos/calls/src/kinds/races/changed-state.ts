@@ -11,10 +11,11 @@ import type { Entry, Origin } from '../../instruments/harness/entry.ts';
 import { entryIn, firstSampleOf, traceIn } from '../../instruments/harness/sampler.ts';
 import { type Call, isAmong } from '../../instruments/trace/call.ts';
 import { type Context, once } from '../attempts/context.ts';
+import type { Hold } from './holds.ts';
 import { writtenBy } from './holds.ts';
 import { learnOrders, type Orders } from './orders.ts';
 import { isStopped, isStoppedByCheck, probe, repeatedOrigin, type Sent, tentatively } from './probe.ts';
-import { raceOf } from './race.ts';
+import { raceInAnyProcesses } from './two-processes.ts';
 
 /** Each run from the state repeats them, so the number is small. An entry with jobs is slower, and gets fewer. */
 const MOST_REPEATS = { usual: 12, withJobs: 2 };
@@ -91,9 +92,9 @@ function changesRepeatedRows({ plain }: Context, { serial }: Orders): boolean {
   );
 }
 
-export function changedRaceOf(context: Context, orders: ChangedOrders, hold: Parameters<typeof raceOf>[2]): Case {
+export function changedRaceOf(context: Context, orders: ChangedOrders, hold: Hold): Case {
   const { change, withoutRowOf } = orders;
-  const race = raceOf(context, orders, hold);
+  const race = raceInAnyProcesses(context, orders, hold);
   return {
     ...race,
     async attempt() {

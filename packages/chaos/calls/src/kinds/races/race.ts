@@ -26,7 +26,7 @@ import { hasYielded } from './yielding.ts';
 const rewoundRacesOf = once((context) => new RewoundRaces(context));
 
 const racedByPair = new WeakMap<Orders, Raced[]>();
-const racedOf = (orders: Orders): Raced[] => getOrInsert(racedByPair, orders, () => []);
+export const racedOf = (orders: Orders): Raced[] => getOrInsert(racedByPair, orders, () => []);
 
 /** The change logs that the runs without a race add to. A table under `compare` is none. */
 const logsIn = (orders: Orders): readonly string[] =>
@@ -51,16 +51,11 @@ export function raceOf(context: Context, orders: Orders, hold: Hold): Case {
 
 /** Runs the race, and gives the means to judge it. Null: its call was not made. */
 async function raced(context: Context, execution: Execution, orders: Orders, hold: Hold) {
-  const { sampler, requester, log } = context;
+  const { sampler } = context;
   const interleaving = await (hold.isBeforeJob ? holdWhileJobRuns : interleave)(context, execution, orders, hold);
   if (interleaving === null) return null;
   const { wait, midJob, steps } = interleaving;
   racedOf(orders).push({ hold, wait, steps });
-  if (wait === 'process' && !hold.point.isOfJob && requester.servers.length === 1)
-    log.leaveOut(
-      'races between two servers',
-      `a request waited inside the server, for a lock or a thread${context.sandbox ? '' : '; "nodes: 2" tests beyond that'}`,
-    );
   const calls = steps.flatMap(({ call }: Step) => call ?? []);
   function judge(facts: readonly Fact[]): readonly Violation[] {
     const expected = orders.expected();
