@@ -3,7 +3,7 @@ import { type CaseRun, type CaseSelection, casesIn } from '@qflow/core';
 import { expect, test } from 'vitest';
 import type { Case } from '../cases/case.ts';
 import { compared } from '../cases/violation.ts';
-import { callsReached, checkOf } from '../findings/checks.ts';
+import { callsReached, checkOf, checksOf } from '../findings/checks.ts';
 import { Masks } from '../instruments/effects/masks.ts';
 import { OutsideCalls } from '../instruments/harness/outside-calls.ts';
 import type { Sampling } from '../instruments/harness/sampler.ts';
@@ -72,6 +72,14 @@ test('cases with one cause are one finding, and only the first is repeated', asy
     reason: 'cut 1: the request was acknowledged without its whole effect on lines',
     evidence: [{ cases: { length: 2 } }],
   });
+});
+
+test('a finding fails an experiment that lacks its check', async () => {
+  const history = await historyOf(['xx']);
+
+  const verdicts = checksOf(['lives', 'serial-order', 'same-outcome']).map((one) => one.check(history).verdict);
+
+  expect(verdicts).toEqual(['pass', 'fail', 'pass']);
 });
 
 test('a failure that does not repeat is a warning', async () => {

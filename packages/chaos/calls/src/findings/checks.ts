@@ -27,7 +27,7 @@ export function checksOf(names: readonly CheckName[]): readonly Checker[] {
   return names.map((name) => checkOf(name, (check) => check === name || (name === main && !names.includes(check))));
 }
 
-const checkOf = (name: CheckName, isOwn: (check: CheckName) => boolean): Checker => ({
+export const checkOf = (name: CheckName, isOwn = (check: CheckName) => check === name): Checker => ({
   name,
   ...checks[name],
   isFinalOnceFailed: true,
