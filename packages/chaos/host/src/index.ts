@@ -3,7 +3,7 @@ export { commandProbe, webProbe } from './alerts/probes.ts';
 export { webhook } from './alerts/webhook.ts';
 export { type Polling, until } from './child/until.ts';
 export { fromMachineNs, hostClock } from './machine/clock.ts';
-export { compileSparingly, sparingOptions } from './machine/compile-sparingly.ts';
+export { compileSparingly, SMALL_HEAP_OPTION, sparingOptions } from './machine/compile-sparingly.ts';
 export { affinitiesOf, ownCores, setAffinity, whyNoCpuExhaustion } from './machine/cpu-affinity.ts';
 export { holdingsNow } from './machine/holdings.ts';
 export { limitMemory, memoryOf, restoreMemory } from './machine/memory-limit.ts';

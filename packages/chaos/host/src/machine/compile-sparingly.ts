@@ -6,6 +6,9 @@ import { setFlagsFromString } from 'node:v8';
  */
 export const sparingOptions = ['--invocation-count-for-maglev=4000', '--invocation-count-for-turbofan=30000'];
 
+/** For a process that only passes small messages on. V8 would let its young generation grow to tens of megabytes, and each worker has two such processes. */
+export const SMALL_HEAP_OPTION = '--max-semi-space-size=2';
+
 /** Leaves the cores to the nodes. It holds for the whole process, so it is for commands, and not for a library in a user's program. */
 export function compileSparingly(): void {
   for (const option of sparingOptions) setFlagsFromString(option);

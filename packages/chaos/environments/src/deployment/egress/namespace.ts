@@ -2,7 +2,15 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { resolve } from 'node:path';
 import type { OpenPort, ProcessIdentity } from '@qflow/core';
-import { type Channel, channelTo, entryFile, findProgram, sparingOptions, spawnProcess } from '@qflow/host';
+import {
+  type Channel,
+  channelTo,
+  entryFile,
+  findProgram,
+  SMALL_HEAP_OPTION,
+  sparingOptions,
+  spawnProcess,
+} from '@qflow/host';
 import type { Address } from '../links/gate.ts';
 import { systemPath } from '../linux/system-path.ts';
 import type { Program } from '../network.ts';
@@ -57,7 +65,11 @@ export async function openNamespace(
   const { child, identity } = await spawnProcess({
     ...behind('unshare', [...spaces('--map-root-user'), '--propagation=slave'], {
       executable: process.execPath,
-      arguments: [...sparingOptions, entryFile(import.meta.url, 'deployment/egress/holder/main.js')],
+      arguments: [
+        ...sparingOptions,
+        ...(files ? [SMALL_HEAP_OPTION] : []),
+        entryFile(import.meta.url, 'deployment/egress/holder/main.js'),
+      ],
     }),
     // `nft -i` would write its history to the user's home.
     environment: { PATH: systemPath(), HOME: '/dev/null' },

@@ -9,7 +9,7 @@ import {
   type ProcessIdentity,
   type Service,
 } from '@qflow/core';
-import { channelTo, entryFile, fromMachineNs, sparingOptions, spawnProcess } from '@qflow/host';
+import { channelTo, entryFile, fromMachineNs, SMALL_HEAP_OPTION, sparingOptions, spawnProcess } from '@qflow/host';
 import type { Address, LinkEnds, LinkTraffic } from './link.ts';
 import type { LinksMethods, OpenedLink } from './main.ts';
 import type { RuleRequest } from './rule.ts';
@@ -54,7 +54,11 @@ export async function openLinks(
 ): Promise<Links> {
   const { child, identity } = await spawnProcess({
     executable: process.execPath,
-    arguments: [...sparingOptions, entryFile(import.meta.url, 'deployment/links/main.js')],
+    arguments: [
+      ...sparingOptions,
+      ...(tapsCalls ? [SMALL_HEAP_OPTION] : []),
+      entryFile(import.meta.url, 'deployment/links/main.js'),
+    ],
     environment: {},
     mark,
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
