@@ -52,6 +52,15 @@ describe.each(['1', '0'])('with BUG=%s', (BUG) => {
     expect(warnings.map(({ cause }) => cause)).toEqual(BUG === '1' ? ['unsorted-statement: plants'] : []);
   });
 
+  test.each([
+    ['cover', 'uncover'],
+    ['uncover', 'cover'],
+  ])('it does so where %s and %s each change nothing in the test of the other', async (...tests) => {
+    const { cases } = await expectBug(await nursery(...tests), 'races', 'error-in-race', 'the unsorted reset');
+
+    expect(cases.join().includes('between its rows')).toBe(BUG === '1');
+  });
+
   test('a second connection from the same pool deadlocks that pool in Python', async () => {
     const { cases } = await expectBug(await nursery('visit'), 'races', 'pool-deadlock', 'the second connection');
 

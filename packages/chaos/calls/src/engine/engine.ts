@@ -75,7 +75,7 @@ class Engine {
     if (entry.kind === 'command') return this.#planner.kindsOf(kindsOfCommands, this.#suites);
     const isGuessed = entry.kind === 'call' && entry.guessedAs !== undefined;
     return this.#kinds
-      .filter((one) => !isGuessed || one === pairRaces)
+      .filter((one) => !isGuessed || one === pairRaces || one === orderedLocks)
       .filter((one) => !hasOnlyPairs || one === pairRaces || one === redeliveries || one === orderedLocks)
       .filter((one) => !hasOnlyBest || one === pairRaces || one === callFaults);
   }

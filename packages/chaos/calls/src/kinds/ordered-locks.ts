@@ -1,7 +1,6 @@
 import type { RowLock } from '@qflow/protocols/readers';
 import type { Attempt } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
-import { isAmong } from '../instruments/trace/call.ts';
 import type { Context } from './attempts/context.ts';
 import {
   deadlockCase,
@@ -14,7 +13,7 @@ import {
   tableOf,
   withLockOrder,
 } from './deadlocks/stage.ts';
-import { locksInSortedOrder, unsortedStatementsIn } from './deadlocks/statements.ts';
+import { unsortedAgainstSorted } from './deadlocks/statements.ts';
 import type { AtCall, Kind } from './kind.ts';
 import { pairsOf } from './pair-races.ts';
 import type { Orders } from './races/orders.ts';
@@ -49,10 +48,8 @@ export const orderedLocks: Kind<AtCall<{ meeting: number }>, { meetings: readonl
 function meetingsIn(pair: Orders): readonly Meeting[] {
   const { names, calls, follows } = pair;
   return (follows ? [] : pair.held).flatMap((held) => {
-    const sorted = calls[held === 0 ? 1 : 0].filter(locksInSortedOrder).flatMap(({ touches }) => touches);
-    return unsortedStatementsIn(calls[held])
-      .filter((statement) => isAmong(tableOf(statement), sorted))
-      .map((statement) => ({ scenario: pair, names, calls, held, statement }));
+    const statements = unsortedAgainstSorted(calls[held], calls[held === 0 ? 1 : 0]);
+    return statements.map((statement) => ({ scenario: pair, names, calls, held, statement }));
   });
 }
 
@@ -61,12 +58,24 @@ async function attempt(context: Context, meeting: Meeting): Promise<Attempt | nu
   const own = await keysChangedBy(context, meeting, meeting.held);
   const ofPartner = await keysChangedBy(context, meeting, 1 - meeting.held);
   const common = own.filter((key) => ofPartner.includes(key));
-  const keys = (common.length > 0 ? common : own).toSorted();
+  // A statement that stores the values which its rows have already shows no key.
+  const keys = endsOf([common, own].find(({ length }) => length > 0) ?? ofPartner);
   const remark = `a further session rewrote a row of ${tableOf(meeting.statement)} with its own values and locked another`;
   const withLast = (last: number) =>
     stageDeadlock(context, meeting, { keys, rows: 2, remark, stop: (stage) => stopWithLast(stage, last) });
   const first = await withLast(0);
   return first === null || first.violations.length > 0 ? first : withLast(1);
+}
+
+/**
+ * The lowest and the highest key, of which a lock in the order of the keys takes one first. With two rows from the middle, the partner
+ * would wait at an earlier row, and hold nothing that the statement needs.
+ */
+export function endsOf(keys: readonly string[]): readonly string[] {
+  const numberOf = (key: string): number => Number(key.slice(1, -1));
+  // The sort is stable, so keys that are no numbers keep the order of their texts.
+  const sorted = keys.toSorted().toSorted((one, other) => numberOf(one) - numberOf(other) || 0);
+  return sorted.filter((_, place) => place === 0 || place === sorted.length - 1);
 }
 
 async function stopWithLast(stage: Stage, last: number): Promise<RowLock | undefined> {

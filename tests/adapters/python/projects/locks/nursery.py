@@ -58,6 +58,20 @@ def feed(bed):
     return "", 204
 
 
+@app.post("/beds/<int:bed>/cover")
+def cover(bed):
+    with engine.begin() as db:
+        db.execute(text(f"update plants set covered = true where {SORTED}"), {"bed": bed})
+    return "", 204
+
+
+@app.post("/beds/<int:bed>/uncover")
+def uncover(bed):
+    with engine.begin() as db:
+        db.execute(text(f"update plants set covered = false where {OF_BED}"), {"bed": bed})  # the unsorted reset
+    return "", 204
+
+
 @app.post("/beds/<int:bed>/visits")
 def visit(bed):
     """The twin takes its second connection from another pool."""

@@ -8,7 +8,8 @@ create table samples (id serial primary key, plant text);
 create table stock (kind text primary key, pots int);
 create table visits (id serial primary key, bed int);
 create table plants (
-    id int generated always as identity primary key, bed int, label varchar(8), water int, food int, unique (bed, label)
+    id int generated always as identity primary key, bed int, label varchar(8), water int, food int,
+    covered boolean default false, unique (bed, label)
 );
 insert into plants (bed, label, water, food) values (4, 'fern', 0, 0);
 """
@@ -41,6 +42,16 @@ def test_water(client):
 
 def test_feed(client):
     assert client.post("/beds/4/feed").status_code == 204
+
+
+def test_cover(client):
+    assert client.post("/beds/4/cover").status_code == 204
+
+
+def test_uncover(client):
+    with engine.begin() as db:
+        db.exec_driver_sql("update plants set covered = true")
+    assert client.post("/beds/4/uncover").status_code == 204
 
 
 def test_visit(client):

@@ -1,5 +1,5 @@
 import { traitsOf } from '@qflow/protocols';
-import { type Call, isSameTable } from '../../instruments/trace/call.ts';
+import { type Call, isAmong, isSameTable, plainTable } from '../../instruments/trace/call.ts';
 
 // The order in which one statement of PostgreSQL locks its rows, as far as its shape tells.
 
@@ -30,6 +30,12 @@ export function unsortedStatementsIn(calls: readonly Call[]): readonly Call[] {
     const transaction = own.slice(own.findLastIndex(({ isInTransaction }) => !isInTransaction) + 1);
     return !transaction.some((one) => locksInSortedOrder(one) && one.touches[0] === writes[0]);
   });
+}
+
+/** The unsorted statements of one entry, in the tables that the other entry locks in a sorted order. */
+export function unsortedAgainstSorted(own: readonly Call[], other: readonly Call[]): readonly Call[] {
+  const sorted = other.filter(locksInSortedOrder).flatMap(({ touches }) => touches);
+  return unsortedStatementsIn(own).filter(({ writes: [table = ''] }) => isAmong(plainTable(table), sorted));
 }
 
 /**

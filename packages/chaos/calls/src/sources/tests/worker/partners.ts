@@ -1,6 +1,7 @@
+import { unsortedAgainstSorted } from '../../../kinds/deadlocks/statements.ts';
 import { haveCommonRow } from '../../../plan/conflicts/rows.ts';
 import type { Borrowing } from '../../../plan/jobs.ts';
-import type { Write } from '../../../plan/model/exchange.ts';
+import { isSuccess, type Write } from '../../../plan/model/exchange.ts';
 import { isRepeat } from '../../../plan/model/invocation.ts';
 import type { RequestPair } from '../../../plan/request-pairs.ts';
 import type { Replay } from '../observation.ts';
@@ -39,18 +40,28 @@ export async function pairsWithBorrowed(
 }
 
 async function pairsWith({ donor }: Borrowing, own: Replay & Write, pause: Pause) {
+  let onlyLocking: Replay | undefined;
   for (const request of borrowed(donor as Replay, own, pause.rows)) {
     const { replay } = await pause.send(request);
     // A partner that needs a refused connection would leave the path itself untested.
-    if (replay.effect === undefined || replay.untestedReason !== undefined) continue;
+    if (replay.untestedReason !== undefined) continue;
+    if (replay.effect === undefined) {
+      if (mayDeadlock(own, replay)) onlyLocking ??= replay;
+      continue;
+    }
     const second = pause.keep(replay);
     const found = pause.requestPairsOf(own, second);
     if (found.length > 0) return found;
     if (!isRepeat(own.invocation, second.invocation) && haveCommonRow(own, second))
       return [[{ first: own, second, why: 'common row' } as const]];
   }
-  return [];
+  return onlyLocking ? [[{ first: own, second: pause.keep(onlyLocking), why: 'common row' } as const]] : [];
 }
+
+/** A partner that marks rows which this test has marked already changes nothing. It still locks them, perhaps in another order. */
+const mayDeadlock = ({ calls }: Replay, partner: Replay): boolean =>
+  isSuccess(partner) &&
+  (unsortedAgainstSorted(calls, partner.calls).length > 0 || unsortedAgainstSorted(partner.calls, calls).length > 0);
 
 /** Gives the races of an entry with the same one of another actor. */
 export async function pairsWithCopies(own: Replay & Write, pause: Pause): Promise<readonly RequestPair[]> {
