@@ -1,7 +1,6 @@
 import { groupsOf, type NonEmpty } from '@qflow/core';
 import { getOrInsert } from '../../instruments/get-or-insert.ts';
 import type { Entry, Origin, Read, State, Written } from '../../instruments/harness/entry.ts';
-import { profileWithoutJobs } from '../../instruments/harness/profile.ts';
 import type { HttpRequest, HttpResponse } from '../../instruments/http/message.ts';
 import { writtenBy } from '../../plan/effects.ts';
 import type { Traffic } from '../../plan/endpoints.ts';
@@ -191,7 +190,7 @@ export class Replayer {
       reads: reads.map((read) => this.#comparedReadFrom(read)),
       written: this.#writtenAt(exchange),
       isQuery: exchange.isRead,
-      profile: isKnown ? profileWithoutJobs(exchange) : undefined,
+      replay: isKnown ? exchange : undefined,
     } as const;
     const accepts = (response: HttpResponse) => acknowledges(usual, verdictOf(response));
     const polled = given.hasJobs && [exchange, ...exchanges].find((one) => one.ids && pollAfter(one, traffic));

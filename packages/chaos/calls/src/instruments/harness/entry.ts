@@ -1,7 +1,7 @@
 import type { Message } from '@qflow/adapters';
 import type { Json } from '@qflow/checkers';
 import type { Status } from '../effects/status.ts';
-import type { Profile } from './profile.ts';
+import type { Call } from '../trace/call.ts';
 import type { Words } from './words.ts';
 
 /**
@@ -85,7 +85,7 @@ interface Recorded extends EntryBase, Repetition {
   /** The method says that the entry only reads. */
   readonly isQuery: boolean;
   /** Present where a replay from the same rows and the same memory has shown all its work. */
-  readonly profile?: Profile | undefined;
+  readonly replay?: { readonly calls: readonly Call[]; readonly tookMs: number } | undefined;
 }
 
 export interface RecordedRequest extends Recorded {

@@ -9,7 +9,7 @@ import type { Deferral, Gate } from './deferral.ts';
 import { type Entry, isRecordedWrite, NotServed, type Reply } from './entry.ts';
 import { ForeignReads } from './foreign-reads.ts';
 import type { Learnt } from './learnt.ts';
-import type { Profile } from './profile.ts';
+import { type Profile, profileWithoutJobs } from './profile.ts';
 import { isServed, Profiler } from './profiler.ts';
 import { Words } from './words.ts';
 
@@ -180,11 +180,10 @@ export class Requester {
     await recorder.rest(listensMs, 'firstJob');
   }
 
-  /** Learnt at the first call, in states of its own. @throws NotServed */
+  /** Learnt at the first call, in states of its own, unless a replay has shown it. @throws NotServed */
   async profileOf(entry: Entry): Promise<Profile> {
     const original = originalOf(entry);
-    const known = this.#profiles.get(original) ?? (isRecordedWrite(original) ? original.profile : undefined);
-    const profile = known ?? (await this.#learn(original));
+    const profile = this.#profiles.get(original) ?? (await this.#learn(original));
     this.#profiles.set(original, profile);
     return profile;
   }
@@ -196,6 +195,7 @@ export class Requester {
   }
 
   async #learn(entry: Entry): Promise<Profile> {
+    if (isRecordedWrite(entry) && entry.replay !== undefined) return profileWithoutJobs(entry.replay);
     const profile = await this.#profiler.learn(entry);
     if (!isServed(profile)) throw new NotServed(profile.reply);
     this.#firstReplies.set(entry, profile.reply);
