@@ -158,7 +158,7 @@ async function meet(
     await start();
     await first;
     await execution.rest();
-    return NOTHING;
+    return leftOut(context, statement, 'the tool could not stop that statement between two of its rows');
   }
 
   const before = [...recorder.trace];
