@@ -110,12 +110,13 @@ async function attemptOf(context: Context, orders: Orders, hold: Hold): Promise<
 
 /** Undefined where the verdict needs the live state, as for a wait or a retry. */
 async function judgeKept(context: Context, orders: Orders, { end, facts, need: first }: Kept) {
-  let violations: readonly Violation[] = [];
-  for (let need: Need | undefined = first; need !== undefined && !orders.has(need);) {
+  let violations: readonly Violation[];
+  let need: Need | undefined = first;
+  do {
     await orders.complete(need);
     violations = end.judge(facts);
     need = needOf(context, end.execution, violations);
-  }
+  } while (need !== undefined && !orders.has(need));
   const hasLoser = end.execution.replies.some((reply) => reply?.outcome !== 'accepted');
   const mayHealByRetry = hasLoser && violations[0]?.rule === 'no-serial-order';
   return mayHealByRetry || violations.some(isFailure) ? undefined : violations;
