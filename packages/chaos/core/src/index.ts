@@ -218,13 +218,16 @@ export {
   type Consequence,
   checkOfFinding,
   consequences,
+  type DataLibrary,
   type Finding,
+  type FixChange,
   type Frame,
   failsRun,
   findingId,
   type Level,
   levelOf,
   levels,
+  type TriedFix,
 } from './result/finding.ts';
 export { type FindingWithEvidence, findingsIn, type Occurrence, selectionOf } from './result/findings.ts';
 export { KnownTraffic } from './result/known-traffic.ts';

@@ -81,7 +81,8 @@ function ofRace(occurrence: Occurrence): readonly Candidate[] {
   const lastWrite = steps.findLast(({ call }) => call.isDurable && writesAny(call, damage));
   const suspect = (failed ?? lastWrite)?.lane ?? faultedLane(occurrence);
   // After the release both requests run, so the trace may have their last writes in either order.
-  const check = checkIn(occurrence, suspect) ?? (failed ? undefined : checkIn(occurrence, 1 - suspect));
+  const check =
+    occurrence.staleRead ?? checkIn(occurrence, suspect) ?? (failed ? undefined : checkIn(occurrence, 1 - suspect));
   const loser = check?.lane ?? suspect;
   const tables = (check ?? faulted)?.call?.touches;
   const isOfLoser = ({ lane }: Step): boolean => lane === loser;

@@ -1,4 +1,4 @@
-import type { CodePlace, Frame } from '@qflow/core';
+import type { CodePlace, DataLibrary, Frame } from '@qflow/core';
 import type { CaseRequest } from '../cases/case.ts';
 import type { Step } from '../cases/steps.ts';
 import { withoutWrapper } from '../instruments/code/callers.ts';
@@ -18,6 +18,8 @@ const MOST_CALLERS = 4;
 const COMPARED_CALLS = 3;
 
 type Context = Pick<Instruments, 'run' | 'application' | 'waits' | 'sandbox'>;
+
+export type Site = Frame & { readonly library: DataLibrary };
 
 /** The part of their knowledge that all workers share. */
 export interface Located {
@@ -82,6 +84,12 @@ export class Locator {
     ].reverse();
   }
 
+  /** The line that sends a call of a request, and the library in whose terms that line is written. */
+  async siteOf(request: CaseRequest, call: Call): Promise<Site> {
+    const [frame] = await this.#framesOfCall(request, call);
+    return { ...frame, library: 'sql' };
+  }
+
   /** The line that leads to the failed call of a test's request, or to all its damage, in a branch that only tests take. */
   async switchForTestsIn(occurrence: Occurrence): Promise<Frame | undefined> {
     if (!occurrence.requests?.[0]?.test) return undefined;
@@ -136,8 +144,11 @@ export class Locator {
 
   async #framesOf(occurrence: Occurrence, step: Step): Promise<readonly Frame[]> {
     const found = this.#callOf(occurrence, step);
-    if (found === undefined) return [];
-    const { request, call, calls } = found;
+    return found === undefined ? [] : this.#framesOfCall(found.request, found.call);
+  }
+
+  async #framesOfCall(request: CaseRequest, call: Call): Promise<readonly Frame[]> {
+    const calls = request.calls.filter((one) => hasData(one) && !one.isPoll);
     const frames = await this.#probe(request, call);
     if (frames.length === 0) return [];
     const spelled = await (await this.#files()).fromStatement(frames, call.touches);

@@ -14,6 +14,8 @@ export interface Occurrence<Rule extends RuleName = RuleName>
   readonly subject?: Subject | undefined;
   readonly violation: Violation<Rule>;
   readonly steps: readonly Step[];
+  /** Of a race: the earliest read after which a hold has shown it. */
+  readonly staleRead?: CallStep | undefined;
 }
 
 export const isRace = ({ requests = [] }: Pick<Occurrence, 'requests'>): boolean => requests.length > 1;

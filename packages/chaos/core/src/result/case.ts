@@ -1,7 +1,7 @@
 import { type History, isNodeEvent } from '@qflow/checkers';
 import * as z from 'zod';
 import type { Gated } from '../baseline/matching.ts';
-import type { CodePlace, Consequence } from './finding.ts';
+import type { CodePlace, Consequence, TriedFix } from './finding.ts';
 
 /** One fault at one call, or one race. */
 export const caseSchema = z.strictObject({
@@ -82,6 +82,7 @@ export type CaseFinding = Omit<Gated, 'id'> & {
   readonly deployment?: string;
   readonly summary: string;
   readonly cure: string;
+  readonly fix?: TriedFix;
   readonly lanes: readonly string[];
   readonly steps: readonly CaseStep[];
   /** The fault-free run that `expected` is from, such as `A, then B`. */

@@ -46,6 +46,32 @@ const codePlaceSchema = frameSchema.extend({
   callers: z.array(frameSchema).optional(),
 });
 
+/** The libraries in whose terms a fix is given. `sql` stands for statements that the project writes itself. */
+const dataLibraries = ['django', 'sqlalchemy', 'prisma', 'typeorm', 'sequelize', 'drizzle', 'knex', 'sql'] as const;
+
+const fixChangeSchema = frameSchema.extend({
+  /** `transaction` and `serializable` begin at their line. */
+  kind: z.enum(['lock', 'transaction', 'unique-index', 'serializable']),
+  /** Of a lock or an index. */
+  table: z.string().optional(),
+  /** Of an index. */
+  columns: z.array(z.string()).optional(),
+  /** Of a lock: the read, without literals. */
+  call: z.string().optional(),
+  /** Of a transaction: its last write. */
+  until: frameSchema.optional(),
+  library: z.enum(dataLibraries),
+  /** The change in the terms of that library, such as `select_for_update()`. */
+  code: z.string(),
+});
+
+/** Changes under which all failing cases of a finding have passed, and the runs without a race or a fault have stayed the same. */
+const triedFixSchema = z.strictObject({
+  changes: z.array(fixChangeSchema),
+  /** The errors that the database then gives to the loser of a race, and that the application has to handle. */
+  newErrors: z.array(z.enum(['duplicate', 'serialization'])).optional(),
+});
+
 /** One cause, however many cases and experiments have it. Its evidence stands in the failed checks of these experiments. */
 const currentSchema = z.strictObject({
   /** The same with other seeds and on other machines. */
@@ -63,7 +89,9 @@ const currentSchema = z.strictObject({
   places: z.array(codePlaceSchema),
   /** The project's tests whose requests show it. */
   tests: z.array(z.string()).optional(),
+  /** The advice in words: the tried fix, or else the cause that the calls show. */
   cure: z.string().optional(),
+  fix: triedFixSchema.optional(),
   /** The line of the configuration that would excuse it, or the reason why it only warns. */
   excuse: z.string().optional(),
   /** The damage that the baseline file lacks, and whether its path was tested before. It holds no value. */
@@ -77,6 +105,9 @@ export const findingSchema = z.preprocess(withoutRemovedKeys, currentSchema);
 
 export type Frame = z.infer<typeof frameSchema>;
 export type CodePlace = z.infer<typeof codePlaceSchema>;
+export type DataLibrary = (typeof dataLibraries)[number];
+export type FixChange = z.infer<typeof fixChangeSchema>;
+export type TriedFix = z.infer<typeof triedFixSchema>;
 export type Finding = z.infer<typeof findingSchema>;
 
 /** Whether a finding fails the run. @param from the lowest level that does, as `--fail-on` sets it */

@@ -84,6 +84,7 @@ function findingFrom(id: string, occurrences: FindingWithEvidence['occurrences']
     places: [...(ofCase?.places ?? [])],
     ...(ofCase?.tests && { tests: [...ofCase.tests] }),
     ...(cure !== undefined && { cure }),
+    ...(ofCase?.fix && { fix: ofCase.fix }),
     ...(ofCase?.excuse !== undefined && { excuse: ofCase.excuse }),
     ...(ofCase?.whyNew !== undefined && { whyNew: ofCase.whyNew }),
     ...(check.why !== undefined && { why: check.why }),
