@@ -1,3 +1,4 @@
+import type { SourceFrame } from '@qflow/adapters';
 import type { CodePlace, DataLibrary, Frame } from '@qflow/core';
 import type { CaseRequest } from '../cases/case.ts';
 import type { Step } from '../cases/steps.ts';
@@ -21,9 +22,17 @@ type Context = Pick<Instruments, 'run' | 'application' | 'waits' | 'sandbox'>;
 
 export type Site = Frame & { readonly library: DataLibrary };
 
+/** The stack of a failed call. */
+interface Probed {
+  /** The project's frames. */
+  readonly own: readonly Frame[];
+  /** With those of libraries. Empty where the stack comes from a log. */
+  readonly whole: readonly SourceFrame[];
+}
+
 /** The part of their knowledge that all workers share. */
 export interface Located {
-  readonly framesByCall: Map<string, readonly Frame[]>;
+  readonly framesByCall: Map<string, Probed>;
   sources?: Promise<Sources>;
 }
 
@@ -87,7 +96,7 @@ export class Locator {
   /** The line that sends a call of a request, and the library in whose terms that line is written. */
   async siteOf(request: CaseRequest, call: Call): Promise<Site> {
     const [frame] = await this.#framesOfCall(request, call);
-    return { ...frame, library: 'sql' };
+    return { ...frame, library: frame ? await this.#libraryAt(frame, request, call) : 'sql' };
   }
 
   /** The line that leads to the failed call of a test's request, or to all its damage, in a branch that only tests take. */
@@ -159,15 +168,21 @@ export class Locator {
       .sort((one, other) => Number(other.kind === call.kind) - Number(one.kind === call.kind));
     const stacks = [];
     for (const other of others.slice(0, COMPARED_CALLS - 1)) stacks.push(await this.#probe(request, other));
-    return (await this.#files()).withoutRelays(withoutWrapper(frames, stacks));
+    const isOfMapper = (await this.#libraryAt(frames[0]!, request, call)) !== 'sql';
+    return (await this.#files()).withoutRelays(withoutWrapper(frames, stacks, isOfMapper));
+  }
+
+  async #libraryAt(frame: Frame, request: CaseRequest, call: Call): Promise<DataLibrary> {
+    return (await this.#files()).libraryAt(frame, this.#found.get(probeKeyOf(request, call))?.whole ?? []);
   }
 
   async #probe(request: CaseRequest, call: Call): Promise<readonly Frame[]> {
     const { cluster } = this.#context.run;
-    const key = `${request.name} ${keyOf(call)} ${call.occurrence}`;
-    if (this.#found.has(key) || this.#tried.has(key)) return this.#found.get(key) ?? [];
+    const key = probeKeyOf(request, call);
+    if (this.#found.has(key) || this.#tried.has(key)) return this.#found.get(key)?.own ?? [];
     this.#tried.add(key);
-    const keep = (frames: readonly Frame[] = []) => frames.length > 0 && this.#found.set(key, frames);
+    const keep = (own: Probed['own'] = [], whole: Probed['whole'] = []) =>
+      own.length > 0 && this.#found.set(key, { own, whole });
     await request.failAt?.(call, async (send) => {
       const sources = await this.#files();
       const gained = await watchFiles(sources.logs);
@@ -179,7 +194,7 @@ export class Locator {
       let isOfTest = false;
       const hasStack = async (): Promise<boolean> => {
         const failed = injectedAmong(await stacks.read(), call.protocol);
-        if (failed !== undefined) keep(await sources.ofCall(failed));
+        if (failed !== undefined) keep(await sources.ofCall(failed), failed.frames);
         isOfTest = failed?.isInTests === true;
         return this.#found.has(key);
       };
@@ -228,5 +243,7 @@ export class Locator {
     return this.#located.sources;
   }
 }
+
+const probeKeyOf = ({ name }: CaseRequest, call: Call): string => `${name} ${keyOf(call)} ${call.occurrence}`;
 
 const textOf = (stack: Stack): string => JSON.stringify(stack);

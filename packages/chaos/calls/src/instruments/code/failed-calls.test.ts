@@ -52,6 +52,33 @@ test('the files of the tests are no place', async () => {
   expect(await usefulOf(stack, {}, true)).toEqual(['shop/contest.py']);
 });
 
+test('a function that Django runs around every statement is no place', async () => {
+  const folder = scratchFolder();
+  const frames = [
+    { file: join(folder, 'limits.py'), function: 'restrict', line: 1 },
+    { file: '/site-packages/django/db/backends/utils.py', function: '_execute_with_wrappers', line: 1 },
+    { file: join(folder, 'views.py'), function: 'pay', line: 1 },
+  ];
+
+  expect(await (await Sources.in(folder)).ofCall({ frames, isInTests: false })).toMatchObject([{ function: 'pay' }]);
+});
+
+test.each([
+  ['card = session.get(Card, id)', 'sqlalchemy'],
+  ['session.execute(text("SELECT cents FROM cards"))', 'sql'],
+])('the line "%s" is written in the terms of %s', async (line, library) => {
+  const folder = scratchFolder();
+  const file = join(folder, 'cards.py');
+  writeFileSync(file, line);
+  const sources = await Sources.in(folder);
+  const frames = ['/site-packages/sqlalchemy/orm/session.py', file, '/site-packages/django/db/models/base.py'].map(
+    (one) => ({ file: one, line: 1 }),
+  );
+  const [own] = await sources.ofCall({ frames, isInTests: false });
+
+  expect(await sources.libraryAt(own!, frames)).toBe(library);
+});
+
 test.each(['next();', 'return execute.apply(this, given);', 'super().save(*args, **kwargs)'])(
   'the line "%s" gives way to its caller',
   async (hook) => {

@@ -1,3 +1,5 @@
+import type { SourceFrame } from '@qflow/adapters';
+
 const testFolders = /(?:^|\/)(?:tests?|specs?|e2e|__tests__|__mocks__)\//;
 const testNames =
   /(?:^|\/)(?:conftest|(?:run)?tests?|test_\w+|\w+_tests?)\.py$|(?:^|[/._-])(?:test|spec)\.[cm]?[jt]sx?$/;
@@ -20,6 +22,16 @@ export const isLauncher = (file: string): boolean => /(?:^|\/)(?:manage\.py|bin\
 
 /** Whether a line of source only passes on a call that it has got. */
 export const isRelay = (text: string): boolean => relays.some((relay) => relay.test(text));
+
+/** Django runs the functions of `connection.execute_wrapper` around every statement, so none of them is the place of one. */
+export function withoutExecuteWrappers(frames: readonly SourceFrame[]): readonly SourceFrame[] {
+  const depth = frames.findIndex((frame) => frame.function === '_execute_with_wrappers');
+  return frames.slice(Math.max(0, depth));
+}
+
+/** Whether a statement of the source has a string that begins as SQL does. */
+export const spellsSql = (text: string): boolean =>
+  /["'`]\s*(?:select\s.*\bfrom|insert\s+into|update\s+\S+\s+set|delete\s+from)\s/i.test(text);
 
 /** The whole condition asks for the environment of tests. Any further term might also hold in production. */
 const branchForTests =

@@ -1,13 +1,23 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { isAbsolute, join, relative } from 'node:path';
-import type { FailedCall } from '@qflow/adapters';
-import type { Frame } from '@qflow/core';
+import type { FailedCall, SourceFrame } from '@qflow/adapters';
+import type { DataLibrary, Frame } from '@qflow/core';
 import { pathInRepository } from '@qflow/host';
 import { statementAt } from './excerpt.ts';
+import { libraryAmong } from './library.ts';
 import { packageOf } from './manifests.ts';
 import { Packages } from './packages.ts';
-import { followsSort, isInBranchForTests, isLauncher, isRelay, isTestFile, mentionsTests } from './plumbing.ts';
+import {
+  followsSort,
+  isInBranchForTests,
+  isLauncher,
+  isRelay,
+  isTestFile,
+  mentionsTests,
+  spellsSql,
+  withoutExecuteWrappers,
+} from './plumbing.ts';
 
 const MOST_ENTRIES = 50_000;
 const LONGEST_EXCERPT = 600;
@@ -71,6 +81,14 @@ export class Sources {
     return undefined;
   }
 
+  /** The library in whose terms an own frame sends its call. @param whole the stack of that call, as an adapter gives it */
+  async libraryAt(frame: Frame, whole: readonly SourceFrame[]): Promise<DataLibrary> {
+    if (spellsSql(await this.excerptAt(frame))) return 'sql';
+    const path = this.#paths.get(frame.file ?? '');
+    const depth = whole.findIndex(({ file, line }) => file === path && line === frame.line);
+    return libraryAmong(depth < 0 ? whole : whole.slice(0, depth));
+  }
+
   /** Own frames without the hooks, patches and decorators, which only pass a call on. */
   async withoutRelays(frames: readonly Frame[]): Promise<readonly Frame[]> {
     const texts = await Promise.all(frames.map((frame) => this.#textAt(frame)));
@@ -110,7 +128,9 @@ export class Sources {
 
   /** As `own`, for the whole stack that an adapter gives. That also shows which installed package is the application. */
   async ofCall({ frames: all, isInTests }: Pick<FailedCall, 'frames' | 'isInTests'>): Promise<readonly Frame[]> {
-    const frames = all.filter(({ file }) => !isLauncher(file) && !(isInTests && this.#isOfTests(file)));
+    const frames = withoutExecuteWrappers(all).filter(
+      ({ file }) => !isLauncher(file) && !(isInTests && this.#isOfTests(file)),
+    );
     const found = await Promise.all(frames.map((frame) => this.#resolved(frame)));
     const ownAt = found.findIndex(Boolean);
     const installed = await (ownAt < 0

@@ -131,3 +131,9 @@ test('the line that spells out a statement is its place, and not the wrapper tha
   expect(await sources.fromStatement(frames, ['bills'])).toEqual([{ file, line: 2 }]);
   expect(await sources.fromStatement(frames, ['cards'])).toBeUndefined();
 });
+
+test('the only line of a request stays if it calls a mapper, whose upsert is several statements', () => {
+  const stack = [{ file: 'app.js', line: 15 }];
+
+  expect(withoutWrapper(stack, [stack, stack], true)).toEqual(stack);
+});
