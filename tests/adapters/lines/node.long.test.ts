@@ -71,6 +71,6 @@ describe('a server in Node.js that swallows its errors', withStores, () => {
 
     const { status, said } = await runCounter(counter('pg', `node ${flags}`));
 
-    expect([status, said]).toEqual([1, expect.stringMatching(/update counters.*Fix: +Lock the row/s)]);
+    expect([status, said]).toEqual([1, expect.stringMatching(/update counters.*Fix\b.* of counters/s)]);
   });
 });

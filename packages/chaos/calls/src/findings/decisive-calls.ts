@@ -1,8 +1,10 @@
 import { type CallStep, hasCall, type Step } from '../cases/steps.ts';
 import { type Call, isAmong, keyOf } from '../instruments/trace/call.ts';
 import { deadlockIn, faultedLane, isRace, type Occurrence } from './occurrence.ts';
+import { stoppingTableIn } from './second-effect.ts';
 import { namedCallsOf } from './timing-calls.ts';
 import { conditionOf } from './traits.ts';
+import { locksRows, releasedLockIn, writesBesideTransaction } from './transactions.ts';
 import { harmfulFailureIn, writesAny, wrongRowsIn } from './wrong-rows.ts';
 
 /** One of the few calls that explain a finding. */
@@ -73,6 +75,34 @@ function writeAmong(
   );
 }
 
+/** The write of the same request that acts on a read. */
+export function writeAfter(read: CallStep, occurrence: Occurrence): CallStep | undefined {
+  const steps = occurrence.steps.filter(hasCall);
+  const later = steps.slice(steps.indexOf(read) + 1).filter(({ lane }) => lane === read.lane);
+  return writeAmong(later, occurrence, read.call.touches);
+}
+
+const own = (step: Step): string => (step.lane === 0 ? 'A' : 'B');
+const other = (step: Step): string => (step.lane === 0 ? 'B' : 'A');
+
+/** The calls of a request that writes outside its own transaction or lock. */
+function ofBrokenTransaction(occurrence: Occurrence): readonly Candidate[] {
+  const beside = writesBesideTransaction(occurrence);
+  if (beside.length > 0)
+    return [
+      ...beside.map((one): Candidate => [one, (step) => `${own(step)} writes here, outside its open transaction.`]),
+      [harmfulFailureIn(occurrence), (step) => `${own(step)} fails here.`],
+    ];
+  const released = releasedLockIn(occurrence);
+  if (released === undefined) return [];
+  const { lock, release, write } = released;
+  return [
+    [lock, (step) => `${own(step)} locks here.`, true],
+    [release, (step) => `${own(step)} releases its lock here.`],
+    [write, (step) => `${own(step)} writes here, without that lock.`],
+  ];
+}
+
 function ofRace(occurrence: Occurrence): readonly Candidate[] {
   const steps = occurrence.steps.filter(hasCall);
   const { faulted, after } = aroundFault(occurrence);
@@ -86,15 +116,19 @@ function ofRace(occurrence: Occurrence): readonly Candidate[] {
   const loser = check?.lane ?? suspect;
   const tables = (check ?? faulted)?.call?.touches;
   const isOfLoser = ({ lane }: Step): boolean => lane === loser;
-  const own = (step: Step): string => (step.lane === 0 ? 'A' : 'B');
-  const other = (step: Step): string => (step.lane === 0 ? 'B' : 'A');
   const writes = (step: Step): string => `${own(step)} writes here.`;
-  return [
+  const broken = ofBrokenTransaction(occurrence);
+  const causes: readonly Candidate[] = [
     ...deadlockIn(occurrence).map(
       (one): Candidate => [one, (step) => `${own(step)} waits here for a lock of ${other(step)}.`],
     ),
+    ...broken,
     [check, (step) => `${own(step)} reads here, before ${other(step)} has written.`, true],
     [failed, (step) => `${own(step)} fails here.`],
+  ];
+  if (broken.length > 0) return causes;
+  return [
+    ...causes,
     [failed ? undefined : writeAmong(after.filter(isOfLoser), occurrence, tables), writes],
     [check ? undefined : faulted, (step) => `${own(step)} pauses after this call, while ${other(step)} runs.`],
     [
@@ -121,12 +155,15 @@ function checkIn(occurrence: Occurrence, loser: number): CallStep | undefined {
   const commits = steps.filter(({ lane, call }) => lane !== loser && call.isDurable);
   const isOvertaken = (step: CallStep, table: string): boolean =>
     commits.some((commit) => steps.indexOf(commit) > steps.indexOf(step) && isAmong(table, commit.call.writes));
-  const own = steps.filter(({ lane, call }) => lane === loser && call.kind === 'read');
+  const all = steps.filter(({ lane, call }) => lane === loser && call.kind === 'read');
   // A request that has locked a row goes by that read, which is never stale.
-  const locked = own.flatMap(({ call }) => (/ for (no key )?update\b/.test(call.shape) ? call.touches : []));
-  const reads = own.filter(({ call }) => !isAmong(call.touches[0] ?? '', locked));
+  const locked = all.flatMap(({ call }) => (locksRows(call) ? call.touches : []));
+  const reads = all.filter(({ call }) => !isAmong(call.touches[0] ?? '', locked));
+  const failed = harmfulFailureIn(occurrence)?.call;
+  const stopping = stoppingTableIn(occurrence);
   const likeliestFirst = [
-    harmfulFailureIn(occurrence)?.call?.writes ?? [],
+    failed?.writes ?? [],
+    stopping === undefined ? [] : [stopping],
     violation.rule === 'both-accepted' ? conditionOf(occurrence, loser).slice(0, 1) : [],
     wrongRowsIn(occurrence).map(({ table }) => table),
     commits.flatMap(({ call }) => dataWrittenBy(call, occurrence)),
@@ -142,7 +179,9 @@ function checkIn(occurrence: Occurrence, loser: number): CallStep | undefined {
     );
     // A join touches many tables, and is mostly about its first.
     const direct = stale.filter(({ call }) => isAmong(call.touches[0] ?? '', tables));
-    const found = direct.findLast(isSourceOfSave) ?? direct.at(-1) ?? stale.at(-1);
+    // The look for a key that turns out to be taken has found nothing. A later list of the table may be empty too.
+    const lookup = failed?.error === 'duplicate' ? direct.find(({ call }) => call.isEmpty) : undefined;
+    const found = lookup ?? direct.findLast(isSourceOfSave) ?? direct.at(-1) ?? stale.at(-1);
     if (found !== undefined) return found;
   }
   return undefined;

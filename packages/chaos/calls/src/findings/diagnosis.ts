@@ -1,3 +1,4 @@
+import type { CodePlace } from '@qflow/core';
 import { brokenReadIn, storedDifferences, type Violation } from '../cases/violation.ts';
 import { mismatchOf, pairsIn, subjectsOf } from '../instruments/effects/compare.ts';
 import { listsLog, noiseIn } from '../instruments/effects/noise.ts';
@@ -25,18 +26,19 @@ export function withoutNoise(occurrence: Occurrence): Occurrence {
 /**
  * The meaning of a finding: that of its rule, unless its calls and its damage tell more.
  * @param uncaught the class of an error that the application has logged with its stack
+ * @param places those of its decisive calls, once they are known
  */
-export function diagnose(whole: Occurrence, uncaught?: string): Diagnosis {
+export function diagnose(whole: Occurrence, uncaught?: string, places: readonly CodePlace[] = []): Diagnosis {
   const { change } = whole.violation;
-  const diagnosis = diagnoseDamage(whole, uncaught);
+  const diagnosis = diagnoseDamage(whole, uncaught, places);
   return change === undefined ? diagnosis : { ...diagnosis, title: `${diagnosis.title} (${change})` };
 }
 
-function diagnoseDamage(whole: Occurrence, uncaught?: string): Diagnosis {
+function diagnoseDamage(whole: Occurrence, uncaught: string | undefined, places: readonly CodePlace[]): Diagnosis {
   if (noiseOf(whole.violation) !== undefined) return ofNoise(whole);
   const occurrence = withoutNoise(whole);
   const rule = ruleOf(occurrence.violation);
-  const phrases = phrasesOf(occurrence);
+  const phrases = phrasesOf(occurrence, places);
   const { sentence, ...ofCommand } = wordsOfCommand(occurrence) ?? {};
   const usual = {
     consequence: rule.consequence,
@@ -92,7 +94,7 @@ function ofNoise(occurrence: Occurrence): Diagnosis {
         ? `${both} succeed, and the data is right`
         : `${occasion} leaves other entries in the change log ${subjectsOf(noiseAmongRows(occurrence.violation))}`,
     consequence: 'minor',
-    cure: 'If this log has to be exact, write it in the transaction of the change, and lock the row that changes.',
+    cure: `If this log has to be exact, ${isRace(occurrence) ? 'let only one request at a time make the change and its entry' : 'write it in the transaction of the change'}.`,
   };
 }
 

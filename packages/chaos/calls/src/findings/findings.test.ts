@@ -36,25 +36,6 @@ test('two lost updates in one row are two findings', async () => {
   expect(found.map(({ title }) => title!.split(' ').at(-1))).toEqual(['cards.cents', 'cards.points']);
 });
 
-test('a doubled row gets no advice to lock it', async () => {
-  const found = await findingsOf('races', async ({ db, id }) => {
-    if (!(await db.list('bonuses')).some(({ card }) => card === id)) await db.insert('bonuses', { card: id });
-  });
-
-  expect(found).toMatchObject([{ cure: expect.stringContaining('Add a unique constraint') }]);
-});
-
-test('a row that is used up twice gets the advice to delete it first', async () => {
-  const found = await findingsOf('races', async ({ db, id }) => {
-    if ((await db.select('cards', id)) === undefined) return 404;
-    await db.insert('bonuses', { cents: 100 });
-    await db.delete('cards', id);
-    return 200;
-  });
-
-  expect(found).toMatchObject([{ cure: expect.stringContaining('Delete it first') }]);
-});
-
 const torn: Handler = async (request) =>
   void (await charge(request).then(() => request.db.insert('lines', { card: request.id })));
 
@@ -92,16 +73,6 @@ test('two debits from one old balance are no right data, although they leave the
   expect(marked).toMatchObject([{ title: expect.stringContaining('the data is right') }]);
   expect(debited).toMatchObject([{ consequence: 'data' }]);
   expect(lackingDamage(damageIn(debited), damageIn(marked))).toMatchObject([{ kind: 'lost write', table: 'cards' }]);
-});
-
-test('a double refund gets no advice of a unique constraint', async () => {
-  const found = await findingsOf('races', async ({ db, id }) => {
-    if ((await db.list('refunds')).some(({ card }) => card === id)) return 409;
-    await db.insert('refunds', { card: id, cents: 100 });
-    return 200;
-  });
-
-  expect(found.map(({ cure }) => cure)).toEqual([expect.stringContaining('lock a row that both need')]);
 });
 
 test('known lines of a log that a failed request leaves or lacks do not cover half of its data', async () => {

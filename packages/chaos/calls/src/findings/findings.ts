@@ -163,7 +163,7 @@ export class Findings {
     const summary = `${finding.summary}${thrown?.error && rule !== 'crash' && !isOfCall ? `, and the log has an uncaught ${thrown.error}` : ''}`;
     // Another worker may have added cases meanwhile.
     const { finding: latest } = this.#all.get(finding.id)!;
-    const { group: _, ...placed } = { ...latest, ...diagnose(occurrence, thrown?.error), summary, places };
+    const { group: _, ...placed } = { ...latest, ...diagnose(occurrence, thrown?.error, places), summary, places };
     const group = groupOf(occurrence, placed);
     if (this.#isShown(finding.id, occurrence)) this.#record(occurrence, { ...placed, ...(group && { group }) });
   }

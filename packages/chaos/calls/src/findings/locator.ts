@@ -147,7 +147,9 @@ export class Locator {
     const nth = isRace(occurrence) ? inLane.indexOf(step) + 1 : step.call!.occurrence;
     const calls = request?.calls.filter((one) => hasData(one) && !one.isPoll) ?? [];
     const savepoints = request?.calls.flatMap(({ savepointsBefore = [] }) => savepointsBefore) ?? [];
-    const call = [...calls, ...savepoints].find((one) => keyOf(one) === key && one.occurrence === nth);
+    // A commit without writes still releases the locks of a race.
+    const commits = isRace(occurrence) ? (request?.calls.filter(({ kind }) => kind === 'commit') ?? []) : [];
+    const call = [...calls, ...savepoints, ...commits].find((one) => keyOf(one) === key && one.occurrence === nth);
     return request && call && { request, call, calls };
   }
 

@@ -1,5 +1,7 @@
+import type { CodePlace } from '@qflow/core';
 import { linesIn } from '../instruments/effects/compare.ts';
 import { spellingOf, withPlaceholders } from '../instruments/effects/names.ts';
+import { CallNames } from './call-names.ts';
 import { isRace, type Occurrence, operationsOf } from './occurrence.ts';
 import { type WrongRows, wrongRowsIn } from './wrong-rows.ts';
 
@@ -13,7 +15,7 @@ function nameOf({ table, columns }: WrongRows, { violation }: Occurrence): strin
 }
 
 /** The parts of a title. Baseline files and SARIF hold titles, so no part has a value of a row or a request. */
-export function phrasesOf(occurrence: Occurrence) {
+export function phrasesOf(occurrence: Occurrence, places: readonly CodePlace[] = []) {
   const { point, requests } = occurrence;
   const operations = operationsOf(occurrence);
   const who = operations.join(' and ') || 'a request';
@@ -26,6 +28,8 @@ export function phrasesOf(occurrence: Occurrence) {
   const noun = requests?.[0]?.lacksResponse ? 'call' : 'request';
   const race = `a race of ${operations.length === 1 ? `two ${noun}s of ` : ''}${who}`;
   return {
+    /** Not for titles, which hold no line. */
+    calls: new CallNames(places),
     who,
     subject: occurrence.violation.subject,
     both: operations.length === 1 ? `two concurrent ${noun}s of ${who}` : `in a race, both ${who}`,

@@ -1,10 +1,12 @@
 import { linesIn } from '../../instruments/effects/compare.ts';
-import { fixOfRace } from '../fixes.ts';
+import { withPlaceholders } from '../../instruments/effects/names.ts';
 import { type Occurrence, operationsOf } from '../occurrence.ts';
 import type { Phrases } from '../phrases.ts';
 import { atEach } from '../pieces.ts';
+import { adviceOnRace, ONE_AT_A_TIME } from '../race-advice.ts';
+import { stoppingTableIn } from '../second-effect.ts';
 import { conditionOf } from '../traits.ts';
-import { writesAny, wrongRowsIn } from '../wrong-rows.ts';
+import { wrongRowsIn } from '../wrong-rows.ts';
 import type { Diagnosis, Rule } from './rule.ts';
 
 type OfRefusal = Occurrence<'both-accepted' | 'deleted-twice'>;
@@ -15,7 +17,7 @@ export const bothAccepted: Rule<'both-accepted'> = {
   title,
   sentence: ({ loser, isOtherAccepted, expected, status }) =>
     `${isOtherAccepted ? 'both were' : `${loser} was`} acknowledged, although one after the other ${loser} ${expected === status ? 'is refused' : `gets ${expected}`}`,
-  cure: 'Check and write in one step: lock the row with SELECT … FOR UPDATE, or put the condition into the write.',
+  cure: ONE_AT_A_TIME,
   diagnose,
   traits: (occurrence) => [...traitsOfRefusal(occurrence), ...(occurrence.violation.isDataRight ? ['right data'] : [])],
   damage: damageOfRefusal,
@@ -35,9 +37,12 @@ function diagnose(occurrence: Occurrence<'both-accepted'>, phrases: Phrases): Pa
       consequence: 'other',
       cure: 'If a success grants something, such as an admission, put the condition into the write, and respond by the number of rows affected.',
     };
-  const fix = fixOfUsedRow(occurrence) ?? fixOfRace(occurrence);
+  const fix = { cure: adviceOnRace(occurrence, phrases.calls) };
   const [write] = lost;
   if (write !== undefined) return { title: `${title(phrases)}, and lose a write of ${write.subject}`, ...fix };
+  const checked = stoppingTableIn(occurrence);
+  if (checked !== undefined)
+    return { title: `${title(phrases)} pass the check of ${withPlaceholders(checked)}`, ...fix };
   const rows = violation.besideNoise === undefined ? wrongRowsIn(occurrence) : [];
   // Only a time may have changed, or a store that is not read. So the data is not known to be wrong.
   if (rows.length === 0)
@@ -46,17 +51,6 @@ function diagnose(occurrence: Occurrence<'both-accepted'>, phrases: Phrases): Pa
     ? `write ${phrases.what} once too often`
     : `leave a wrong state of ${phrases.what}`;
   return { title: `${title(phrases)}, and ${end}`, ...fix };
-}
-
-/** Where the loser would have been refused for a row that both requests delete, such as a token for one use. */
-function fixOfUsedRow(occurrence: Occurrence<'both-accepted'>): Pick<Diagnosis, 'cure'> | undefined {
-  const [table = ''] = conditionOf(occurrence, Number(occurrence.violation.loser === 'B'));
-  const deletions = occurrence.steps.filter(
-    ({ call }) => call && /\bdelete /.test(call.shape) && writesAny(call, [{ table }]),
-  );
-  return new Set(deletions.map(({ lane }) => lane)).size > 1
-    ? { cure: 'Both requests use up the same row. Delete it first, and go on only if that has affected a row.' }
-    : undefined;
 }
 
 /** The damage is all that the second request writes, so it tells nothing. */

@@ -6,7 +6,7 @@ export const doubled: Rule<'doubled'> = {
   consequence: 'data',
   title: ({ who, what }) => `${who} takes effect twice on ${what}`,
   sentence: ({ repeats }) => `the request takes effect twice on ${namesOf(repeats)}`,
-  cure: 'A call without a response may have happened. Give it an idempotency key or a unique constraint before anything repeats it.',
+  cure: 'A call without a response may have happened. Repeat it only if its receiver can tell the repeat, as by the same idempotency key.',
   ofCommand: ({ subject }) => ({ sentence: `with the next run, the command takes effect twice on ${subject}` }),
   isOfData: true,
   mayHeal: true,

@@ -1,10 +1,15 @@
+import type { CodePlace } from '@qflow/core';
 import { refusedCallOf } from '../../cases/steps.ts';
 import { senders } from '../../cases/violation.ts';
+import { withPlaceholders } from '../../instruments/effects/names.ts';
 import { brief, type Call, hasData, isAmong, keyOf } from '../../instruments/trace/call.ts';
 import { type Statement, verbOf } from '../../instruments/trace/statement.ts';
+import type { CallNames } from '../call-names.ts';
+import { decisiveCalls } from '../decisive-calls.ts';
 import { deadlockIn, failedCallIn, type Occurrence, operationsOf, requestIn } from '../occurrence.ts';
 import type { Phrases } from '../phrases.ts';
 import { atEach } from '../pieces.ts';
+import { ONE_AT_A_TIME, ofReleasedLock } from '../race-advice.ts';
 import type { Diagnosis, Rule } from './rule.ts';
 
 type OfError = Occurrence<'error-in-race'>;
@@ -30,7 +35,7 @@ export const errorInRace: Rule<'error-in-race'> = {
   cureOfCall: 'Retry the transaction after a conflict.',
   diagnose,
   // Every request that a deletion overtakes fails on a line of its own, and one handler of errors serves them all.
-  cause: (occurrence) => (meetsDeletion(occurrence, 1 - laneOf(occurrence)) ? 'a deletion' : undefined),
+  cause: (occurrence) => tableDeletedBy(occurrence, 1 - laneOf(occurrence)) && 'a deletion',
   traits: (occurrence) => [
     ...operationsOf(occurrence),
     deadlockIn(occurrence).length > 0 ? 'deadlock' : (requestIn(occurrence, laneOf(occurrence))?.name ?? ''),
@@ -57,40 +62,40 @@ function tablesOfError(occurrence: OfError): readonly string[] {
   return [...new Set(calls.map((call) => call?.writes[0] ?? call?.touches[0] ?? ''))].sort();
 }
 
-function diagnose(occurrence: OfError, { race }: Phrases, uncaught: string | undefined): Partial<Diagnosis> {
+function diagnose(occurrence: OfError, { race, calls }: Phrases, uncaught: string | undefined): Partial<Diagnosis> {
   const statements = deadlockIn(occurrence).map(({ call }) => `"${brief(call)}"`);
-  const { lockOrder = 'statements' } = occurrence.violation;
+  const { lockOrder = 'statements', isOnPurpose } = occurrence.violation;
   if (statements.length > 0)
     return {
       title: `${race} ends in a deadlock ${lockOrder === 'given' ? `inside ${statements[0]}` : `of ${statements.join(' and ')}`}`,
       cure: curesOfDeadlock[lockOrder],
     };
-  const failed = failedCallIn(occurrence)?.call;
-  const title = `${titleOf(occurrence)}${failed === undefined && uncaught ? `, with an uncaught ${uncaught}` : ''}`;
-  if (occurrence.violation.isOnPurpose) return { title };
-  const isCall = requestIn(occurrence, laneOf(occurrence))?.lacksResponse;
-  const refuse = isCall ? 'give up' : 'respond with 404 or 409';
-  if (failed?.error === 'duplicate')
-    return {
-      title,
-      cure: `The unique constraint has refused the second row. Insert with an upsert, or catch that error and ${isCall ? 'go on with the row that exists' : 'respond as to any duplicate'}.`,
-    };
-  if (meetsDeletion(occurrence, 1 - laneOf(occurrence)))
-    return {
-      title,
-      cure: `A row may be deleted while a request uses it. Catch that error and ${refuse}, or lock the row when you read it.`,
-    };
-  if (meetsDeletion(occurrence, laneOf(occurrence)))
-    return {
-      title,
-      cure: 'A row may get a new child while it is deleted. Lock the row before you delete its children, or try the deletion again.',
-    };
-  if (failed !== undefined) return { title };
-  return {
-    title,
-    cure: `The data may change between two calls. Check the result of the later call too, and ${refuse}.`,
-  };
+  const title = `${titleOf(occurrence)}${failedCallIn(occurrence) === undefined && uncaught ? `, with an uncaught ${uncaught}` : ''}`;
+  return isOnPurpose ? { title } : { title, cure: adviceOnError(occurrence, calls) };
 }
+
+function adviceOnError(occurrence: OfError, names: CallNames): string {
+  const lane = laneOf(occurrence);
+  const first = failedCallIn(occurrence);
+  const failed = first?.lane === lane ? first : undefined;
+  const isCall = requestIn(occurrence, lane)?.lacksResponse;
+  const end = isCall ? 'Go on' : 'Respond';
+  if (failed?.call.error === 'duplicate') {
+    const read = decisiveCalls(occurrence).find(({ isCheck }) => isCheck)?.step;
+    return read && isInOneUpsert(names.placeOf(read), names.placeOf(failed))
+      ? `The upsert${names.at(failed)} is a read and an insert, so a unique constraint refuses the second row. Make it one statement, or repeat it after that error.`
+      : `A unique constraint exists, and refuses the ${names.of(failed)}. ${end} as if the other row had been there from the start.`;
+  }
+  const deleted = tableDeletedBy(occurrence, 1 - lane);
+  if (deleted !== undefined)
+    return `The other ${isCall ? 'call' : 'request'} deletes from ${withPlaceholders(deleted)} while this one uses that table. ${end} as if the row had been gone from the start.`;
+  if (failed !== undefined)
+    return `In this race, ${failed.call.dependency} refuses the ${names.of(failed)}. Start the work again after that error${isCall ? '' : ', or respond with 409'}.`;
+  return ofReleasedLock(occurrence, names) ?? ONE_AT_A_TIME;
+}
+
+const isInOneUpsert = (read: CodePlace | undefined, insert: CodePlace | undefined): boolean =>
+  read?.file === insert?.file && read?.line === insert?.line && /upsert\w*\(/i.test(insert?.source ?? '');
 
 function titleOf(occurrence: OfError): string {
   const own = requestIn(occurrence, laneOf(occurrence))?.name;
@@ -101,11 +106,11 @@ function titleOf(occurrence: OfError): string {
   return own === other ? `one of two concurrent ${noun} of ${own} ${end}` : `${own} ${end} in a race with ${other}`;
 }
 
-/** Whether the request of this lane only deletes from a table that the other uses, and no other conflict explains the error. */
-function meetsDeletion(occurrence: OfError, lane: number): boolean {
-  if (failedCallIn(occurrence)?.call?.error !== undefined) return false;
+/** The table from which the request of this lane only deletes, and that the other uses, unless another conflict explains the error. */
+function tableDeletedBy(occurrence: OfError, lane: number): string | undefined {
+  if (failedCallIn(occurrence)?.call?.error !== undefined) return undefined;
   const used = occurrence.requests?.[1 - lane]?.calls.flatMap(({ touches }) => touches) ?? [];
-  return deletedBy(requestIn(occurrence, lane)?.calls).some((table) => isAmong(table, used));
+  return deletedBy(requestIn(occurrence, lane)?.calls).find((table) => isAmong(table, used));
 }
 
 /** A request that deletes rows and adds others in their place removes nothing for good. */

@@ -2,7 +2,7 @@ import type { HalfDone, Violation } from '../../cases/violation.ts';
 import { missingIn, namesOf, storedIn } from '../../instruments/effects/compare.ts';
 import { withPlaceholders } from '../../instruments/effects/names.ts';
 import { noiseIn } from '../../instruments/effects/noise.ts';
-import { fixOfCalls, fixOfLastingKey, ONE_TRANSACTION, servicesWrittenIn } from '../fixes.ts';
+import { fixOfCalls, fixOfLastingKey, fixOfSeparateWrites } from '../fixes.ts';
 import { type Occurrence, operationsOf, pairingOf } from '../occurrence.ts';
 import type { Phrases } from '../phrases.ts';
 import { isLaggingCount } from '../wrong-rows.ts';
@@ -14,7 +14,7 @@ export const halfDone: Rule<'half-done'> = {
   consequence: 'data',
   title: ({ who, what }) => `${who} fails halfway, and leaves its change of ${what} unfinished`,
   sentence: describeHalf,
-  cure: ONE_TRANSACTION,
+  cure: 'Make these writes in one atomic step.',
   diagnose,
   // Each gap between the commits of a path is a finding, and one transaction closes them all.
   cause(occurrence) {
@@ -49,7 +49,7 @@ function diagnose(occurrence: Occurrence<'half-done'>, { who, what }: Phrases): 
       lacking.length > 0 && {
         title: `${who} fails halfway, and keeps its change of ${withPlaceholders(namesOf(kept))} without that of ${what}`,
       }),
-    ...(fixOfLastingKey(occurrence) ?? fixOfCalls(occurrence) ?? fixOfSeveralServices(occurrence)),
+    ...(fixOfLastingKey(occurrence) ?? fixOfCalls(occurrence) ?? fixOfSeparateWrites(occurrence)),
   };
 }
 
@@ -63,10 +63,4 @@ function ofPayment(who: string, { call, undoneBy }: NonNullable<HalfDone['paymen
     title: `${who} fails after its charge ${withPlaceholders(call)}, and nothing records that charge`,
     cure: 'Commit a pending row before this call, and send its id as the idempotency key. Let a job finish or refund the rows that stay pending.',
   };
-}
-
-function fixOfSeveralServices(occurrence: Occurrence): Partial<Diagnosis> {
-  return new Set(servicesWrittenIn(occurrence)).size > 1
-    ? { cure: 'Make the writes to one store in one transaction, and keep the calls to other services outside it.' }
-    : {};
 }

@@ -6,7 +6,7 @@ export const heldLock: Rule<'held-lock'> = {
   consequence: 'leftover',
   title: ({ who }) => `${who} never releases a lock`,
   sentence: () => 'an advisory lock is never released',
-  cure: 'Take the lock for the transaction only (pg_advisory_xact_lock), or release it on every path.',
+  cure: 'Release the lock on every path. In PostgreSQL, pg_advisory_xact_lock ends with its transaction.',
   traits: (occurrence) => [...operationsOf(occurrence), occurrence.violation.subject],
   needsRestart: true,
 };

@@ -1,5 +1,5 @@
 import { missingIn } from '../../instruments/effects/compare.ts';
-import { fixOfCalls, fixOfLateCommit, servicesWrittenIn } from '../fixes.ts';
+import { allowsTransaction, commitsIn, fixOfCalls, fixOfLateCommit, spansServices } from '../fixes.ts';
 import type { Occurrence } from '../occurrence.ts';
 import { traitsOfRows, traitsOfStates } from '../traits.ts';
 import { isLaggingCount } from '../wrong-rows.ts';
@@ -11,8 +11,8 @@ export const incomplete: Rule<'incomplete'> = {
   consequence: 'data',
   title: ({ who, what }) => `${who} reports success without its change of ${what}`,
   sentence: ({ mismatch }) => `the request was acknowledged without its whole effect on ${missingIn(mismatch)}`,
-  cure: 'Make all writes in one transaction, and respond only after its commit.',
-  cureOfCall: 'Make all writes in one transaction, and let its error end the call.',
+  cure: 'Stop at this error, and respond with 5xx. Report success only after the write has succeeded.',
+  cureOfCall: 'Let this error end the call. Return only after the write has succeeded.',
   diagnose: (occurrence, { who, what }) =>
     isLaggingCount(occurrence)
       ? laggingCount(what, `an ignored error in ${who}`)
@@ -24,8 +24,8 @@ export const incomplete: Rule<'incomplete'> = {
 
 /** No transaction helps a single write, or writes to several services. */
 function fixOfIgnoredError(occurrence: Occurrence): Partial<Diagnosis> {
-  const services = servicesWrittenIn(occurrence);
-  return new Set(services).size > 1 || services.length === 1
-    ? { cure: 'Stop at this error, and respond with 5xx. Report success only after the write has succeeded.' }
-    : {};
+  const commits = commitsIn(occurrence);
+  if (commits.length < 2 || spansServices(commits) || !commits.every(allowsTransaction)) return {};
+  const end = occurrence.requests?.[0]?.lacksResponse ? 'let its error end the call' : 'respond only after its commit';
+  return { cure: `Make all writes in one transaction, and ${end}.` };
 }

@@ -1,5 +1,6 @@
 import { faultedCallOf, isRace, operationsOf } from '../occurrence.ts';
 import { atEach, pieceOf } from '../pieces.ts';
+import { adviceOnRace } from '../race-advice.ts';
 import { lastChangeIn } from '../traits.ts';
 import type { Rule } from './rule.ts';
 
@@ -8,7 +9,8 @@ export const invariant: Rule<'invariant'> = {
   consequence: 'data',
   title: ({ race }) => `the invariant breaks in ${race}`,
   sentence: ({ summary }) => `the command of "invariant" ${summary}`,
-  cure: 'Check the condition and make the change in one transaction, under a lock or a constraint.',
+  cure: 'Make the writes that the invariant relates in one atomic step.',
+  diagnose: (occurrence, { calls }) => (isRace(occurrence) ? { cure: adviceOnRace(occurrence, calls) } : {}),
   // The last change that has stayed marks the gap, whichever fault has opened it.
   traits: (occurrence) => [...operationsOf(occurrence), ...(isRace(occurrence) ? [] : lastChangeIn(occurrence))],
   damage: (occurrence) =>

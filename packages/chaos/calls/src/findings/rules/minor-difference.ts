@@ -1,6 +1,6 @@
 import { traitsOf } from '@qflow/protocols';
 import { linesIn, subjectsOf } from '../../instruments/effects/compare.ts';
-import { fixOfCalls, servicesWrittenIn } from '../fixes.ts';
+import { commitsIn, fixOfCalls, spansServices } from '../fixes.ts';
 import { adviceToCompare } from '../ignoring.ts';
 import { isRace, type Occurrence, operationsOf } from '../occurrence.ts';
 import { traitsOfRows } from '../traits.ts';
@@ -12,7 +12,10 @@ export const minorDifference: Rule<'minor-difference'> = {
   title: ({ race, what }) => `${race} leaves a small difference in ${what}`,
   sentence: ({ mismatch }) => `no sound outcome has this state of ${subjectsOf(mismatch)}`,
   cure: 'If this data matters, write it in the transaction of the request.',
-  diagnose: (occurrence) => fixOfCalls(occurrence) ?? fixByStore(occurrence),
+  diagnose: (occurrence) =>
+    isRace(occurrence)
+      ? { cure: 'If this data matters, check and write it in one step.' }
+      : (fixOfCalls(occurrence) ?? fixByStore(occurrence)),
   excuse: ({ excuse, mismatch }) => adviceToCompare(excuse, mismatch),
   // Each commit of one preparation leaves a little more.
   traits: (occurrence) =>
@@ -21,11 +24,10 @@ export const minorDifference: Rule<'minor-difference'> = {
 };
 
 function fixByStore(occurrence: Occurrence<'minor-difference'>): Partial<Diagnosis> {
-  if (isRace(occurrence)) return { cure: 'If this data matters, check and write it in one step.' };
   const isInCache = linesIn(occurrence.violation.mismatch).some(
     ({ fact }) => fact.store && traitsOf(fact.store.protocol).usuallyCaches,
   );
-  return isInCache && new Set(servicesWrittenIn(occurrence)).size > 1
+  return isInCache && spansServices(commitsIn(occurrence))
     ? { cure: 'If this data matters, keep it in the store that has the other data of the request.' }
     : {};
 }

@@ -1,7 +1,9 @@
 import { subjectsOf } from '../../instruments/effects/compare.ts';
-import { fixOfRace, LOCK_THE_ROW } from '../fixes.ts';
+import { withPlaceholders } from '../../instruments/effects/names.ts';
 import type { Occurrence } from '../occurrence.ts';
 import type { Phrases } from '../phrases.ts';
+import { adviceOnRace, ONE_AT_A_TIME } from '../race-advice.ts';
+import { countsTwice, stoppingTableIn } from '../second-effect.ts';
 import {
   isDoubled,
   isLaggingCount,
@@ -18,7 +20,7 @@ export const noSerialOrder: Rule<'no-serial-order'> = {
   consequence: 'data',
   title: ({ race, what }) => `${race} leaves a wrong state of ${what}`,
   sentence: ({ mismatch }) => `no serial order leaves this state of ${subjectsOf(mismatch)}`,
-  cure: LOCK_THE_ROW,
+  cure: ONE_AT_A_TIME,
   diagnose(occurrence, phrases) {
     const { race, what } = phrases;
     if (isLaggingCount(occurrence)) return laggingCount(what, race);
@@ -26,21 +28,25 @@ export const noSerialOrder: Rule<'no-serial-order'> = {
     if (revived !== undefined)
       return {
         title: `${race} brings a deleted row of ${revived} back`,
-        cure: 'The save finds no row, and inserts it again. Let it only update, or lock the row when you read it (SELECT … FOR UPDATE).',
+        cure: 'The save finds no row, and inserts it again. Let it only update.',
       };
     if (occurrence.violation.isMerge)
       return {
         title: `${race} merges both changes of ${what}, and loses none`,
-        cure: 'If a request has to replace the whole row, lock the row before reading it (SELECT … FOR UPDATE).',
+        cure: 'If a request has to replace the whole row, let it write all its columns.',
       };
-    return { ...titleByDamage(occurrence, phrases), ...fixOfRace(occurrence) };
+    return { ...titleByDamage(occurrence, phrases), cure: adviceOnRace(occurrence, phrases.calls) };
   },
   isNote: ({ isMerge }) => isMerge === true,
   isOfData: true,
 };
 
-function titleByDamage(occurrence: Occurrence, { race, what }: Phrases): Partial<Diagnosis> {
+function titleByDamage(occurrence: Occurrence, { race, both, what }: Phrases): Partial<Diagnosis> {
   const damage = wrongRowsIn(occurrence);
+  if (countsTwice(occurrence)) return { title: `a write of ${what} counts twice in ${race}` };
+  const checked = stoppingTableIn(occurrence);
+  if (checked !== undefined)
+    return { title: `${both} take effect, although only one may pass the check of ${withPlaceholders(checked)}` };
   if (isLostUpdate(damage)) return { title: `${lastWriter(occurrence)} loses a concurrent update of ${what}` };
   if (isOrphaned(occurrence)) return { title: `${race} leaves an orphan in ${what}` };
   if (isDoubled(occurrence) && !occurrence.requests?.some(({ isOfOtherActor }) => isOfOtherActor))

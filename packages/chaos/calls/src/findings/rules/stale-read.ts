@@ -1,8 +1,9 @@
 import { shownByReads, type Violation } from '../../cases/violation.ts';
 import { mismatchOf, missingIn, subjectsOf } from '../../instruments/effects/compare.ts';
-import { LOCK_THE_ROW, ONE_TRANSACTION } from '../fixes.ts';
+import { fixOfSeparateWrites } from '../fixes.ts';
 import { faultedLane, isRace, type Occurrence, operationsOf, requestIn } from '../occurrence.ts';
 import { atEach, pieceOf } from '../pieces.ts';
+import { adviceOnRace } from '../race-advice.ts';
 import type { Rule } from './rule.ts';
 
 const shownTables = (violation: Violation): string => subjectsOf(mismatchOf(shownByReads(violation)));
@@ -23,7 +24,7 @@ export const staleRead: Rule<'stale-read'> = {
     }[after];
   },
   cure: 'Change the cache only after the commit, and never put an older version over a newer one. If entries may be stale until they expire, state promises.within.',
-  diagnose(occurrence, { race }) {
+  diagnose(occurrence, { race, calls }) {
     if (occurrence.violation.eviction !== undefined)
       return {
         title: `${faultedName(occurrence)} changes the cache before its commit, so ${occurrence.violation.subject} stays stale`,
@@ -31,7 +32,7 @@ export const staleRead: Rule<'stale-read'> = {
     if (shownByReads(occurrence.violation).length === 0) return {};
     return {
       title: `${race} leaves a wrong state of ${shownTables(occurrence.violation)}, which a read shows`,
-      cure: isRace(occurrence) ? LOCK_THE_ROW : ONE_TRANSACTION,
+      cure: isRace(occurrence) ? adviceOnRace(occurrence, calls) : fixOfSeparateWrites(occurrence).cure,
     };
   },
   traits: (occurrence) => [...operationsOf(occurrence), occurrence.violation.after, faultedName(occurrence)],
