@@ -38,7 +38,7 @@ test('a 500 in a race is an error at its check, which fails unless --fail-on wro
   expect(failed.result?.findings).toMatchObject([
     { level: 'error', status: 'new', places: { 0: { source: expect.stringContaining('# the check') } } },
   ]);
-  expect(failed.said).toContain('Insert with an upsert');
+  expect(failed.said).toContain('A unique constraint exists');
   expect(known.said).toContain('Passed: 1 known ·');
 });
 
@@ -74,7 +74,7 @@ test('a save that inserts a deleted row again is named so, with its own fix', as
 test('a commit after the response is one cause for all endpoints, with its own fix', async () => {
   const { said } = await (await library('rename', 'late')).run('calls');
 
-  expect(said).toMatch(/# the late commit.*Also: .*Fix: +Commit before the response.*Failed: 1 wrong data ·/s);
+  expect(said).toMatch(/# the late commit.*Fix: +Commit before the response.*same fix.*Failed: 1 wrong data ·/s);
 });
 
 test.each([

@@ -109,3 +109,12 @@ test.each(['/a', '4242 ', '{', 'value:"[', 'value:{ ', '\\', 'a'])('a long line 
       .slice(-7),
   ).toBe('cvc=***');
 });
+
+test('a tried fix is masked as a place is, and the fix of an endpoint as any text', () => {
+  const { data } = maskOf(['s3cr3t-Value']);
+  const changes = [{ call: 'select id from users where token = ? and password = ?', code: 'token: true s3cr3t-Value' }];
+
+  expect(data({ fix: { changes } }).fix.changes).toEqual(data({ places: changes }).places);
+  expect(data({ fix: { changes } }).fix.changes[0]!.code).toBe('token: true ***');
+  expect(data({ fix: 'password=hunter22' })).toEqual({ fix: 'password=***' });
+});

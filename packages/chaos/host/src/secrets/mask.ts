@@ -69,9 +69,11 @@ const ownFields: ReadonlySet<string> = new Set([
   ...['title', 'meaning', 'advice', 'cure', 'excuse', 'comparedWith', 'fingerprint', 'rerun'],
 ]);
 
-/** A finding lists its endpoints by name, while those of a result quote responses. */
+/** A finding lists its endpoints by name, while those of a result quote responses. A tried fix names code, as places do. */
 const isOwnField = (name: string, value: unknown): boolean =>
-  ownFields.has(name) || (name === 'endpoints' && typeof Object(value)[0] === 'string');
+  ownFields.has(name) ||
+  (name === 'fix' && typeof value === 'object') ||
+  (name === 'endpoints' && typeof Object(value)[0] === 'string');
 
 /**
  * @param declared values that the user has called secrets: these are masked in the tool's own text too, even if they are words

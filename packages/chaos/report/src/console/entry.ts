@@ -2,8 +2,8 @@ import { type CaseFinding, type CodePlace, type FindingWithEvidence, failsRun, t
 import picocolors from 'picocolors';
 import { outlineOf, pictureOf } from '../cases/text.ts';
 import { placeWithCallers } from '../findings/callers.ts';
-import { endpointsOfGroup, type Group } from '../findings/groups.ts';
-import { extentOf, frameText, levelWords, ofCaseIn, placeTexts } from '../findings/wording.ts';
+import { endpointsOfGroup, furtherBugsIn, type Group } from '../findings/groups.ts';
+import { extentOf, fixLabel, frameText, levelWords, ofCaseIn, placeTexts } from '../findings/wording.ts';
 import { withoutControls } from '../markup.ts';
 import { trailOf } from '../story/trail.ts';
 import { capital, firstOf, readable } from '../story/wording.ts';
@@ -49,14 +49,38 @@ export function shortEntry(group: Group, options: EntryOptions): readonly string
   const [finding] = group;
   const { id, level, why } = finding;
   const isMere = level === 'note' && finding.status === 'warning' && !failsRun(finding, options.failsFrom);
-  const more = group.length > 1 ? `${group.length - 1} more like it` : isMere ? placeTexts(finding)[0] : undefined;
+  const more = moreLike(withoutFurtherBugs(group, options)) ?? (isMere ? placeTexts(finding)[0] : undefined);
   const details = isMere ? [] : [placeTexts(finding)[0], id, why && `why: ${why}`].filter(Boolean);
   return [
     ...headLines(group, options, more),
     ...[details.join(' · '), ...reasonsOf(group).map((reason) => `New: ${reason}`)].flatMap((text) =>
       text === '' ? [] : hanging(' '.repeat(LEVEL_COLUMNS), text, options.width),
     ),
+    ...furtherBugLines(group, options),
   ];
+}
+
+const moreLike = ({ length }: Group): string | undefined => (length > 1 ? `${length - 1} more like it` : undefined);
+
+function withoutFurtherBugs(group: Group, { failsFrom }: EntryOptions): Group {
+  const further = furtherBugsIn(group, failsFrom).flat();
+  return [group[0], ...group.slice(1).filter((one) => !further.includes(one))];
+}
+
+/** A few indented lines for each. */
+function furtherBugLines(group: Group, options: EntryOptions): readonly string[] {
+  const width = options.width - 2;
+  const lines = furtherBugsIn(group, options.failsFrom).flatMap((bug) => {
+    const [finding] = bug;
+    const isSameFix = finding.cure === group[0].cure;
+    const details = [placeTexts(finding)[0], finding.id, isSameFix && 'same fix'].filter(Boolean).join(' · ');
+    const texts = isSameFix ? [details] : [details, `${fixLabel(finding)}: ${finding.cure}`];
+    return [
+      ...headLines(bug, { ...options, width }, moreLike(bug)),
+      ...texts.flatMap((text) => hanging(' '.repeat(LEVEL_COLUMNS), text, width)),
+    ];
+  });
+  return lines.map((line) => `  ${line}`);
 }
 
 /** A cause that cases have shown, with its lines of code, its evidence and its fix. */
@@ -85,7 +109,8 @@ export function fullEntry(group: Group, options: EntryOptions): readonly string[
       ...logLines(finding, options),
       ...reuseLines(finding.occurrences[0].detail).flatMap((line) => paragraph(line, width)),
     ],
-    [...adviceLines(group, options), ...(isVerbose ? others.flatMap((one) => memberLines(one, width)) : [])],
+    adviceLines(group, options),
+    isVerbose ? others.flatMap((one) => memberLines(one, finding, width)) : furtherBugLines(group, options),
   ];
   return blocks.filter(({ length }) => length > 0).flatMap((block, place) => (place === 0 ? block : ['', ...block]));
 }
@@ -163,25 +188,27 @@ function reasonsOf(group: Group): readonly string[] {
 }
 
 const labelled = (label: string, text: string | undefined, width: number): readonly string[] =>
-  text === undefined || text === '' ? [] : hanging(pad(`  ${label}:`, LABEL_COLUMNS), text, width);
+  text === undefined || text === '' ? [] : hanging(pad(`  ${label}: `, LABEL_COLUMNS), text, width);
 
 /** A break inside the quoted name of a test would spoil the pasted command. */
 const repeatLine = (command: string): string => `  Repeat: ${withoutControls(command)}`;
 
-function adviceLines(group: Group, { width, isVerbose, repeatOf }: EntryOptions): readonly string[] {
+function adviceLines(group: Group, options: EntryOptions): readonly string[] {
+  const { width, isVerbose, repeatOf } = options;
+  const rest = withoutFurtherBugs(group, options);
   const [{ id, cure, excuse, why, tests = [], again, places }] = group;
   const most = isVerbose ? Infinity : MOST_NAMES;
-  const otherEndpoints = endpointsOfGroup(group).filter((name) => !group[0].title.includes(name));
+  const otherEndpoints = endpointsOfGroup(rest).filter((name) => !group[0].title.includes(name));
   const isShown = ({ file, line }: CodePlace): boolean => places.some((one) => one.file === file && one.line === line);
-  const otherPlaces = group.flatMap(({ places: [first] }) =>
+  const otherPlaces = rest.flatMap(({ places: [first] }) =>
     first && !isShown(first) ? frameText({ ...first, function: undefined }) : [],
   );
   const isShort = repeatOf !== undefined && !isVerbose;
   return [
-    ...labelled('Also', group.length > 1 ? firstOf(otherEndpoints, most) : undefined, width),
+    ...labelled('Also', rest.length > 1 ? firstOf(otherEndpoints, most) : undefined, width),
     ...labelled('Lines', firstOf([...new Set(otherPlaces)], most), width),
     ...reasonsOf(isVerbose ? [group[0]] : group).flatMap((reason) => labelled('New', reason, width)),
-    ...labelled('Fix', cure, width),
+    ...labelled(fixLabel(group[0]), cure, width),
     ...labelled('Hint', excuse, width),
     ...labelled('Why', why, width),
     ...tests.flatMap((test) => labelled('Test', test, width)),
@@ -190,9 +217,14 @@ function adviceLines(group: Group, { width, isVerbose, repeatOf }: EntryOptions)
   ];
 }
 
-const memberLines = ({ id, title, whyNew, why, again }: FindingWithEvidence, width: number): readonly string[] => [
-  ...labelled('Also', `${title} [${id}]`, width),
-  ...labelled('New', whyNew, width),
-  ...labelled('Why', why, width),
-  repeatLine(again),
-];
+function memberLines(member: FindingWithEvidence, first: FindingWithEvidence, width: number): readonly string[] {
+  const { id, title, cure, whyNew, why, again } = member;
+  return [
+    ...labelled('Also', `${title} [${id}]`, width),
+    ...labelled('Line', placeTexts(member)[0], width),
+    ...labelled(fixLabel(member), cure === first.cure ? undefined : cure, width),
+    ...labelled('New', whyNew, width),
+    ...labelled('Why', why, width),
+    repeatLine(again),
+  ];
+}

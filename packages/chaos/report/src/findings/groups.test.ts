@@ -48,8 +48,10 @@ const many = runWith({
   checks: names.map((name) => failedWith(name, { consequence: 'data', group: 'g', whyNew: `It lacks ${name}.` })),
 });
 
-test('the console tells 26 findings of one cause in a few lines', () => {
-  const said = summary(many, plain);
+test('the console tells 26 findings that read the same in a few lines', () => {
+  const same = { consequence: 'data', group: 'g', title: 'POST /a doubles a row' } as const;
+  const checks = names.map((name) => failedWith(name, { ...same, whyNew: `It lacks ${name}.` }));
+  const said = summary(runWith({ checks }), plain);
 
   expect(said.match(/doubles a row/g)).toHaveLength(1);
   expect(said).toContain(`
@@ -69,6 +71,36 @@ test.each([
   expect(said).toMatch(/26 new \(1 cause\)|<small>1 wrong data</);
   for (const name of names)
     for (const part of [`id-${name}`, `POST /${name} doubles`, `It lacks ${name}.`]) expect(said).toContain(part);
+});
+
+const lock = { kind: 'lock', file: 'a.js', line: 2, library: 'sql', code: 'FOR UPDATE' } as const;
+const twoBugs = runWith({
+  checks: [
+    at('a', 1, { group: 'g' }),
+    ...['b', 'c'].map((name) =>
+      at(name, 2, { group: 'g', title: 'POST /b loses a row', cure: 'Lock it.', fix: { changes: [lock] } }),
+    ),
+    at('d', 3, { group: 'g' }),
+  ],
+});
+
+test('each further bug of a group has its own lines in the console', () => {
+  expect(summary(twoBugs, plain)).toContain(`
+  Wrong data  POST /b loses a row (1 more like it)
+              a.js:2 · id-b
+              Fix (tried): Lock it.
+  Wrong data  POST /d doubles a row
+              a.js:3 · id-d · same fix
+`);
+});
+
+test('no further bug of a group is folded away in a report', () => {
+  const page = html.render(twoBugs)[0]!.content;
+  const [open] = markdown.render(twoBugs)[0]!.content.split('more with this cause');
+
+  expect(open).toMatch(/id-b.*loses a row.*a\.js:2.*tried.*Lock it\./);
+  expect(page).toMatch(/<b>POST \/a doubles a row<\/b>.*<b>POST \/b loses a row<\/b>/);
+  expect(page).toContain('<b>Fix (tried)</b> Lock it.');
 });
 
 test('a short line says why its finding is new', () => {

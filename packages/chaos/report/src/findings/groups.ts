@@ -1,4 +1,4 @@
-import { type FindingWithEvidence, findingsOf, levels } from '@qflow/core';
+import { type FindingWithEvidence, failsRun, findingsOf, groupBy, type Level, levels } from '@qflow/core';
 
 /** The findings of one cause. The first is shown for all. */
 export type Group = readonly [FindingWithEvidence, ...FindingWithEvidence[]];
@@ -32,6 +32,17 @@ export function groupsOf(findings: readonly FindingWithEvidence[]): readonly Gro
     groups.push([first, ...sorted.filter((one) => one !== first && members.has(one))]);
   }
   return groups;
+}
+
+/**
+ * The failing members of a group that its first finding does not tell: each has another title, line or advice, and may need a change of
+ * its own. Members that read the same are one group.
+ */
+export function furtherBugsIn([first, ...others]: Group, failsFrom?: Level): readonly Group[] {
+  const wordsOf = ({ title, cure, places: [place] }: FindingWithEvidence): string =>
+    JSON.stringify([title, cure, place?.file, place?.line]);
+  const further = others.filter((one) => failsRun(one, failsFrom) && wordsOf(one) !== wordsOf(first));
+  return [...groupBy(further, wordsOf).values()];
 }
 
 /** Written operations count as endpoints. A finding with neither gives its experiments. */

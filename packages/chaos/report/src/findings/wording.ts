@@ -47,6 +47,12 @@ export const findingCounts = (findings: readonly FindingWithEvidence[]): string 
     })
     .join(', ');
 
+export const fixLabel = ({ fix }: Finding): string => (fix === undefined ? 'Fix' : 'Fix (tried)');
+
+/** The advice for a format without labels. Only a tried fix has one there. */
+export const adviceText = (finding: Finding): string | undefined =>
+  finding.fix === undefined ? finding.cure : `${fixLabel(finding)}: ${finding.cure}`;
+
 /** `cards.js:12 in spend`. */
 export const frameText = ({ function: name, file, line }: Frame): string =>
   [file && [file, line].filter(Boolean).join(':'), name].filter(Boolean).join(' in ');

@@ -24,8 +24,8 @@ import {
 import { distributionsOf } from '../distributions.ts';
 import { staleAcceptances } from '../findings/acceptances.ts';
 import { placesWithCallers } from '../findings/callers.ts';
-import { endpointsOfGroup, type Group, groupsOf } from '../findings/groups.ts';
-import { extentOf, findingCounts, findingsOfRun, levelWords } from '../findings/wording.ts';
+import { endpointsOfGroup, furtherBugsIn, type Group, groupsOf } from '../findings/groups.ts';
+import { adviceText, extentOf, findingCounts, findingsOfRun, levelWords, placeTexts } from '../findings/wording.ts';
 import { headline } from '../headline.ts';
 import { sourceOf } from '../history/record.ts';
 import { earlierCoverageOf } from '../history/tested-paths.ts';
@@ -133,23 +133,39 @@ const endpointItem = (one: EndpointResult): string =>
 function groupItem(group: Group): string {
   const [first, ...others] = group;
   if (others.length === 0) return findingItem(first);
-  return [
-    findingItem(first, [`${group.length} findings, in ${endpointsOfGroup(group).map(code).join(', ')}`]),
+  const further = furtherBugsIn(group).map(([finding]) => finding);
+  const rest = others.filter((one) => !further.includes(one));
+  const folded = [
+    `  <details><summary>${rest.length} more with this cause</summary>`,
     '',
-    `  <details><summary>${others.length} more with this cause</summary>`,
-    '',
-    ...others.map(
-      ({ id, title, whyNew, why, again }) =>
-        `  - ${code(id)}: ${text(`${title}${why ? ` (why: ${why})` : ''}.${whyNew ? ` New: ${whyNew}` : ''}`)} Again: ${code(again)}`,
-    ),
+    ...rest.map((one) => memberItem(one)),
     '',
     '  </details>',
     '',
+  ];
+  return [
+    findingItem(first, [`${group.length} findings, in ${endpointsOfGroup(group).map(code).join(', ')}`]),
+    '',
+    ...further.map((one) =>
+      memberItem(one, [
+        ...placeTexts(one)
+          .slice(0, 1)
+          .map((place) => `At ${code(place)}.`),
+        text(adviceText(one) ?? ''),
+      ]),
+    ),
+    ...(further.length > 0 ? [''] : []),
+    ...(rest.length > 0 ? folded : []),
   ].join('\n');
 }
 
+function memberItem({ id, title, whyNew, why, again }: FindingWithEvidence, details: readonly string[] = []): string {
+  const head = text(`${title}${why ? ` (why: ${why})` : ''}.${whyNew ? ` New: ${whyNew}` : ''}`);
+  return [`  - ${code(id)}: ${head}`, ...details, `Again: ${code(again)}`].join(' ');
+}
+
 function findingItem(finding: FindingWithEvidence, reach: readonly string[] = []): string {
-  const { id, status, level, title, summary, whyNew, why, cure, excuse, again } = finding;
+  const { id, status, level, title, summary, whyNew, why, excuse, again } = finding;
   const [{ check }] = finding.occurrences;
   const [ofCase] = findingsOf(check);
   const head = [
@@ -165,7 +181,7 @@ function findingItem(finding: FindingWithEvidence, reach: readonly string[] = []
     ...placesWithCallers(finding).map((place) => `At ${code(place)}`),
     ...(finding.tests ?? []).map((test) => `Test: ${code(test)}`),
     ...Object.values(trailOf(check)).flat().map(code),
-    ...[cure, excuse].flatMap((line) => (line === undefined ? [] : text(line))),
+    ...[adviceText(finding), excuse].flatMap((line) => (line === undefined ? [] : text(line))),
     `Again: ${code(again)}`,
   ];
   // Four more spaces keep a line from closing the fence.

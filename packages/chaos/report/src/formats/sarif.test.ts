@@ -84,3 +84,16 @@ test('braces are doubled in every text, and a long description keeps its limit',
   expect(resultsOf([check])[0]?.message.text).toContain('POST /cards/{{id}} doubles a row');
   expect(texts.filter((one) => /[{}]/.test(one.replace(/\{\{|\}\}/g, '')))).toEqual([]);
 });
+
+test('a tried fix is valid data, and each of its changes is a related location', () => {
+  const fix = { changes: [{ kind: 'lock', file: 'a.js', line: 2, library: 'knex', code: 'forUpdate()' } as const] };
+  const log = logOf([failedWith('a', { fix, cure: 'Lock it.' })]);
+  const result = {
+    message: { text: expect.stringContaining('Fix (tried): Lock it.') },
+    relatedLocations: [{ physicalLocation: { region: { startLine: 2 } } }],
+    properties: { fix },
+  };
+
+  expect(validate(log)).toBe(true);
+  expect(log).toMatchObject({ runs: [{ results: [result] }] });
+});

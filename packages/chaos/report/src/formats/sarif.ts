@@ -1,8 +1,8 @@
-import { type ChaosTestResults, type FindingWithEvidence, findingsOf } from '@qflow/core';
+import { type ChaosTestResults, type FindingWithEvidence, type Frame, findingsOf } from '@qflow/core';
 import { partialLineOf } from '../cases/overview.ts';
 import { fit } from '../console/width.ts';
 import { detailsOf } from '../details.ts';
-import { findingsOfRun, frameText, levelWords } from '../findings/wording.ts';
+import { adviceText, findingsOfRun, frameText, levelWords } from '../findings/wording.ts';
 import type { ReportFormat } from './format.ts';
 
 /** SARIF 2.1.0, which puts findings on their lines in a pull request. It holds no value of a row or a request. */
@@ -59,18 +59,15 @@ function descriptionOf(text: string) {
 }
 
 function resultOf(finding: FindingWithEvidence, config = PROJECT_FILE) {
-  const { id, status, check, consequence, level, title, whyNew, excuse, again, experiments, places } = finding;
+  const { id, status, check, consequence, level, title, whyNew, excuse, again, experiments, places, fix } = finding;
   // The alert of a race stands on its write, so the check before it comes last.
   const checksLast = places.toSorted((one, other) => Number(one.isCheck ?? 0) - Number(other.isCheck ?? 0));
-  const located = checksLast.flatMap((place) =>
-    place.file === undefined || place.file.startsWith('/')
-      ? []
-      : { ...locationOf(place.file, place.line), message: messageOf([place.call ?? frameText(place)]) },
-  );
+  const located = checksLast.flatMap((place) => describedLocation(place, place.call ?? frameText(place)));
+  const changes = (fix?.changes ?? []).flatMap((change) => describedLocation(change, `Fix (tried): ${change.code}`));
   // GitHub drops a result without a location, so the configuration stands in for an unknown line.
   const [first = locationOf(config), ...related] = located;
   // The advice of other checks may quote their evidence.
-  const cure = findingsOf(finding.occurrences[0].check)[0]?.cure;
+  const cure = findingsOf(finding.occurrences[0].check).length > 0 ? adviceText(finding) : undefined;
   return {
     ruleId: check,
     level: status === 'new' ? 'error' : 'warning',
@@ -83,12 +80,16 @@ function resultOf(finding: FindingWithEvidence, config = PROJECT_FILE) {
       `Again: ${again}`,
     ]),
     locations: [first],
-    relatedLocations: related.map((location, place) => ({ id: place + 1, ...location })),
+    relatedLocations: [...related, ...changes].map((location, place) => ({ id: place + 1, ...location })),
     // GitHub reads only the first. Without it, upload-sarif hashes the line, and all findings of a check there become one alert.
     partialFingerprints: { primaryLocationLineHash: id, 'finding/v1': id },
-    properties: { consequence, level, experiments },
+    properties: { consequence, level, experiments, ...(fix && { fix }) },
   };
 }
+
+/** None for a file outside the repository. */
+const describedLocation = ({ file, line }: Frame, text: string) =>
+  file === undefined || file.startsWith('/') ? [] : [{ ...locationOf(file, line), message: messageOf([text]) }];
 
 /** Square brackets would begin a link. */
 const messageOf = (lines: readonly (string | undefined)[]) => ({

@@ -1,9 +1,10 @@
 import { type ChaosTestResults, type CodePlace, findingsOf } from '@qflow/core';
 import { staleAcceptances } from '../../findings/acceptances.ts';
-import { endpointsOfGroup, type Group, groupsOf } from '../../findings/groups.ts';
+import { endpointsOfGroup, furtherBugsIn, type Group, groupsOf } from '../../findings/groups.ts';
 import {
   extentOf,
   findingsOfRun,
+  fixLabel,
   frameText,
   levelCounts,
   levelWords,
@@ -43,14 +44,17 @@ function row(group: Group, hrefOf: HrefOf, isOpen: boolean): Markup {
   const labelled = Object.entries({
     New: whyNew,
     Test: finding.tests?.join('; '),
-    Fix: cure,
+    [fixLabel(finding)]: cure,
     Hint: excuse,
     Accepted: why,
   });
   const gist = ofCase === undefined ? `${seen} ${done}` : (placeTexts(finding)[0] ?? extentOf(finding));
   const reach = group.length === 1 ? '' : markup`<small>in ${firstOf(endpointsOfGroup(group), MOST_ENDPOINTS)}</small>`;
+  const further = furtherBugsIn(group).map(
+    ([one]) => markup`<b>${capital(one.title)}</b> <small>${placeTexts(one)[0] ?? ''}</small>`,
+  );
   return markup`<details${isOpen && ofCase ? markup` open` : ''}><summary><span><span class="verdict ${tones[status]}">${levelWords[level]}</span> <span class="quiet">${statusWords[status]}</span></span>
-<span><b>${capital(title)}</b> <small>${gist}</small>${reach}</span></summary>
+<span><b>${capital(title)}</b> <small>${gist}</small>${reach}${further}</span></summary>
 ${ofCase === undefined ? '' : markup`<p>${check.name}: ${summary}</p>`}<div class="finding">
 <div>${places.map(place)}${ofCase === undefined ? '' : differences(ofCase)}${labelled.map(([label, text]) => (text === undefined ? '' : markup`<p><b>${label}</b> ${text}</p>`))}
 ${requests.length + logs.length === 0 ? '' : markup`<pre>${[...requests, ...logs].join('\n')}</pre>`}
@@ -62,7 +66,7 @@ function members(group: Group, hrefOf: HrefOf): Markup {
   if (group.length === 1) return markup``;
   return markup`<p><b>In</b> <code>${endpointsOfGroup(group).join(', ')}</code></p>
 <p><b>Findings</b> <code>${group.map(({ id }) => id).join(', ')}</code></p>
-<details class="findings members"><summary>${group.length - 1} more with this cause</summary>
+<details class="findings members"${furtherBugsIn(group).length > 0 ? markup` open` : ''}><summary>${group.length - 1} more with this cause</summary>
 ${group.slice(1).map((one) => row([one], hrefOf, false))}</details>`;
 }
 
