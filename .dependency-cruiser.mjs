@@ -149,7 +149,7 @@ export const floors = {
     ['description'],
   ],
   // No kind and no oracle can ask for its source. A plan is pure, so it stands below all that starts a process or sends a request.
-  'chaos/calls': [['instruments'], ['cases'], ['findings'], ['kinds'], ['plan'], ['engine'], ['sources']],
+  'chaos/calls': [['instruments'], ['cases'], ['findings'], ['kinds'], ['plan', 'fixes'], ['engine'], ['sources']],
   'chaos/calls/instruments': [
     ['code', 'http', 'state', 'trace'],
     ['changes', 'effects', 'rewind'],

@@ -12,7 +12,15 @@ export { endpointMatcher, matchFindings } from './baseline/matching.ts';
 export { type EarlierEndpoint, type EarlierRun, type TestedPath, testedPathSchema } from './baseline/tested-path.ts';
 export { nameMatcher } from './baseline/written-names.ts';
 export { messageOf } from './cluster/bounded.ts';
-export type { CallTap, DisconnectOptions, HttpWrite, TapReading, TracedCall, Trap } from './cluster/call-tap.ts';
+export type {
+  CallTap,
+  DisconnectOptions,
+  HttpWrite,
+  Repair,
+  TapReading,
+  TracedCall,
+  Trap,
+} from './cluster/call-tap.ts';
 export type { Call, CallControl, CallProbe, CallProtocol, CallTraffic } from './cluster/calls.ts';
 export { type Cause, errorAndCauseOf, measuredCause, NOT_UNDERSTOOD } from './cluster/cause.ts';
 export type { Client, Outcome, PlannedOperation } from './cluster/client.ts';

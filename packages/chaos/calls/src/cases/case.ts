@@ -104,4 +104,26 @@ export interface Case {
   relearn?(hasMismatch: boolean): Promise<unknown>;
   /** Takes one more after the failure has repeated, since a value that follows the clock may have moved on. */
   recheck?(): Promise<void>;
+  /** For its latest attempt. Absent where no repair can be tried on it. */
+  rerun?(): Rerun;
+}
+
+/** Runs a failed case again, as an experiment on its cause. Nothing that happens there is a finding, or changes later cases. */
+export interface Rerun {
+  /** The cases of one pair share this very object. */
+  readonly scenario: Scenario;
+  /** Of a race: its hold, and the lanes that can be held. */
+  readonly hold?: { readonly held: 0 | 1; readonly point: Call };
+  readonly lanes?: readonly (0 | 1)[];
+  /** Null: its call was not made, or the application did not get through. */
+  attempt(options: RerunOptions): Promise<Attempt | null>;
+  /** Whether the runs without a race or a fault still have their responses and their effects. */
+  keepsReferences(prepare: RerunOptions['prepare']): Promise<boolean>;
+}
+
+export interface RerunOptions {
+  /** In place of the race's own. */
+  readonly hold?: Rerun['hold'];
+  /** Of a race: changes the stores once they are restored, and until the end of the run. */
+  readonly prepare?: (() => Promise<AsyncDisposable>) | undefined;
 }

@@ -35,7 +35,7 @@ interface Naming {
 export class EditRefused extends Error {
   override readonly name = 'EditRefused';
 
-  constructor(edits: readonly RowEdit[]) {
+  constructor(edits: readonly Pick<RowEdit, 'table'>[]) {
     super(`the database has refused the change of ${edits.map(({ table }) => table).join(', ')} that a case needs`);
   }
 }

@@ -1,4 +1,5 @@
 import type { TracedCall } from '@qflow/core';
+import type { AddedIndex } from '@qflow/protocols/readers';
 import type { Noise } from '../instruments/effects/noise.ts';
 import { type Entry, type Origin, pathOf, type Read, type Reply, type Scenario } from '../instruments/harness/entry.ts';
 import type { Reference, Sampler } from '../instruments/harness/sampler.ts';
@@ -42,6 +43,8 @@ export interface Subject {
   firstUse?(plain: Reference): Signs;
   /** Absent where the stores of its origin are not rewound. */
   data?(): Promise<Data>;
+  /** In those stores. Undefined where they refuse it. */
+  addUniqueIndex?(table: string, columns: readonly string[]): Promise<AddedIndex | undefined>;
   /** The entry, each time with an event that another test has sent for a row of the same table. */
   otherEvents?(): readonly Pair[];
 }

@@ -1,11 +1,13 @@
 import type { CaseSelection } from '@qflow/core';
 import type { FindingsById } from '../findings/findings.ts';
 import type { Located } from '../findings/locator.ts';
+import type { Fixes } from '../fixes/fixer.ts';
 
 /** The knowledge that all engines of one experiment share. */
 export class Ledger {
   readonly findings: FindingsById = new Map();
   readonly located: Located = { framesByCall: new Map() };
+  readonly fixes: Fixes = new Map();
   /** The causes that the user has been told of. */
   readonly announced = new Set<string>();
   /** The cases so far of each quota for the whole run. */

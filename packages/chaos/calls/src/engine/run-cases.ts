@@ -3,8 +3,10 @@ import type { Attempt, Case } from '../cases/case.ts';
 import { type Subject, titleOf } from '../cases/subject.ts';
 import { UNANSWERED_EVENT } from '../findings/checks.ts';
 import { Findings, occurrenceOf } from '../findings/findings.ts';
-import { pairingOf } from '../findings/occurrence.ts';
+import { type Occurrence, pairingOf } from '../findings/occurrence.ts';
 import { isFailure } from '../findings/policy.ts';
+import { canRerun, type Failed, Fixer } from '../fixes/fixer.ts';
+import { withStaleRead } from '../fixes/stale-read.ts';
 import { NO_TIME } from '../instruments/harness/case-log.ts';
 import { type Instruments, logDelayMsOf } from '../instruments/harness/instruments.ts';
 import { Unanswered } from '../instruments/harness/outside-calls.ts';
@@ -73,6 +75,7 @@ export class CaseRunner {
       .sort((one, other) => one.spec.rank - other.spec.rank);
     const most = isQuick ? Math.min(QUICK_CASES, ranked.length) : ranked.length;
     let isInTime = true;
+    const failed: Failed[] = [];
     for (const [place, one] of ranked.entries()) {
       if (this.#source.deadline?.cuts(place >= LEAST_CASES)) {
         log.leaveOut(`${restOf(ranked, place)} of ${titleOf(one.subject!)}`, NO_TIME);
@@ -90,14 +93,23 @@ export class CaseRunner {
       }
       if (!this.#coverage) run.onCase(one.result.name, place + 1, most);
       const attempt = async () => findings.screen(one, await outside.during(one.attempt));
-      const isRed = await this.measured('case', () => this.#runOne(context, { ...one, attempt }, findings)).catch(
+      const failures = await this.measured('case', () => this.#runOne(context, { ...one, attempt }, findings)).catch(
         (thrown) => (thrown instanceof Unanswered ? this.#leaveOpen(one, thrown) : Promise.reject(thrown)),
       );
+      const isRed = failures.length > 0;
+      failed.push(...failures.map((occurrence) => ({ occurrence, rerun: one.rerun?.() })));
       if (isRed && one.subject?.scenario.origin.isRewound) await this.measured('lines', () => findings.locate());
       if (isQuick && isRed) break;
     }
     await this.measured('lines', () => findings.locate());
+    // A baseline file is about to accept them all.
+    if (!run.baseline?.isUpdated)
+      await new Fixer(context, findings, this.ledger.fixes, () => this.#isOver).tryAll(failed);
     return isInTime;
+  }
+
+  get #isOver(): boolean {
+    return this.#source.deadline?.cuts(true) === true;
   }
 
   /** Written operations have few cases, and get all that their plan has. */
@@ -107,8 +119,8 @@ export class CaseRunner {
     return !isAsked && this.#source.budget?.isBrief === true && one.isEquivalent?.() === true;
   }
 
-  /** Resolves with whether it fails the run. */
-  async #runOne(context: Given, one: Selected & Case, findings: Findings): Promise<boolean> {
+  /** Resolves with the occurrences that fail the run. */
+  async #runOne(context: Given, one: Selected & Case, findings: Findings): Promise<readonly Occurrence[]> {
     const occurrencesIn = (attempt: Attempt) =>
       attempt.violations.map((violation) => occurrenceOf(one, attempt, violation));
     const first = await firstAttempt(context, one, (attempt) =>
@@ -120,21 +132,26 @@ export class CaseRunner {
     const counted = isNew ? await confirmed(context, one, first) : first;
     if (first === null || counted === null) {
       this.#end(one, { ...one.result, outcome: 'not-reached' });
-      return false;
+      return [];
     }
     const occurrences = occurrencesIn(counted);
-    const areNew = occurrences.map((occurrence) =>
+    const rerun = one.rerun?.();
+    for (const [place, own] of occurrences.entries()) {
+      const isWorth = isFailure(own.violation) && !findings.has(own) && !findings.isInBaseline(own) && !this.#isOver;
+      if (isWorth && canRerun(own, rerun)) occurrences[place] = await withStaleRead(own, rerun);
+    }
+    const failures = occurrences.filter((occurrence) =>
       findings.add(occurrence, counted, one.result.id, one.result.endpoint),
     );
     const outcome = counted.violations.some(isFailure) ? 'failed' : occurrences.length > 0 ? 'warned' : 'held';
     const durationMs = Math.round(first.durationMs);
     this.#end(one, { ...one.result, outcome: counted.isSkipped ? 'skipped' : outcome, durationMs });
     if (unseen.length > 0) await context.waits.sleep('log', logDelayMsOf(context));
-    return areNew.includes(true);
+    return failures;
   }
 
   /** The other cases go on, since a failure among them still counts. */
-  async #leaveOpen(one: Selected & Case, unanswered: Unanswered): Promise<false> {
+  async #leaveOpen(one: Selected & Case, unanswered: Unanswered): Promise<[]> {
     const { log, recorder, deferral, processes } = this.#instruments;
     await Promise.all([recorder.tap.release('deliver'), recorder.tap.disconnect([])]);
     await deferral.finish();
@@ -144,7 +161,7 @@ export class CaseRunner {
     else if (this.#coverage) this.#coverage.end(titleOf(one.subject!), untestedReasonOf(unanswered));
     else log.record(UNANSWERED_EVENT, { name: one.result.name, why: unanswered.message });
     this.#end(one, { ...one.result, outcome: 'not-reached' });
-    return false;
+    return [];
   }
 
   #end({ isOptional, subject, requests = [] }: Selected & Case, result: CaseResult): void {

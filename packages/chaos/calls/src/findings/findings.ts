@@ -1,17 +1,18 @@
 import { type CaseFinding, caseEvents, consequences, joinedDamage, joinedPairings, lackingDamage } from '@qflow/core';
 import { uniq } from 'es-toolkit';
-import type { Attempt } from '../cases/case.ts';
+import type { Attempt, CaseRequest } from '../cases/case.ts';
 import { condensed } from '../cases/steps.ts';
 import { causeOf, type Violation } from '../cases/violation.ts';
 import { type Entry, isRecordedWrite } from '../instruments/harness/entry.ts';
 import { type Instruments, logDelayMsOf } from '../instruments/harness/instruments.ts';
+import type { Call } from '../instruments/trace/call.ts';
 import { groupOf } from './cause.ts';
 import type { RecordedFinding } from './checks.ts';
 import { damageOf } from './damage.ts';
 import { decisiveCalls } from './decisive-calls.ts';
 import { diagnose, excuseOf, summaryOf, withoutNoise } from './diagnosis.ts';
 import { idOf } from './identity.ts';
-import { type Located, Locator } from './locator.ts';
+import { type Located, Locator, type Site } from './locator.ts';
 import { isRace, type Occurrence, pairingOf } from './occurrence.ts';
 import { isFailure, isFinding } from './policy.ts';
 import { ruleOf } from './rules/catalogue.ts';
@@ -39,7 +40,13 @@ export const occurrenceOf = (
   violation,
 });
 
-export type FindingsById = Map<string, { readonly occurrence: Occurrence; readonly finding: RecordedFinding }>;
+/** Takes the place of the advice that follows from the calls alone. */
+type Tried = Required<Pick<CaseFinding, 'fix' | 'cure'>>;
+
+export type FindingsById = Map<
+  string,
+  { readonly occurrence: Occurrence; readonly finding: RecordedFinding; readonly tried?: Tried | undefined }
+>;
 
 /** Other workers add to these too. */
 interface Shared {
@@ -146,6 +153,21 @@ export class Findings {
     await this.#locator.untilLogged();
   }
 
+  /** The line that sends a call. It is found by a further run, so only an origin that is rewound should ask. */
+  async siteOf(request: CaseRequest, call: Call): Promise<Site> {
+    const site = await this.#locator.siteOf(request, call);
+    await this.#locator.untilLogged();
+    return site;
+  }
+
+  /** @param tried undefined takes an earlier one back, as where it fails in a later case */
+  setFix(id: string, tried: Tried | undefined): void {
+    const known = this.#all.get(id)!;
+    if (tried === known.tried) return;
+    this.#all.set(id, { ...known, tried });
+    this.#record(known.occurrence, known.finding);
+  }
+
   #isShown(id: string, occurrence: Occurrence): boolean {
     return this.#all.get(id)?.occurrence === occurrence;
   }
@@ -223,8 +245,9 @@ export class Findings {
   }
 
   #record(occurrence: Occurrence, finding: RecordedFinding): void {
-    this.#all.set(finding.id, { occurrence, finding });
-    this.#context.log.record(caseEvents.finding, finding);
+    const { tried } = this.#all.get(finding.id) ?? {};
+    this.#all.set(finding.id, { occurrence, finding, tried });
+    this.#context.log.record(caseEvents.finding, { ...finding, ...tried });
   }
 }
 

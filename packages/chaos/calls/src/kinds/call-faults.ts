@@ -3,6 +3,7 @@ import { nameOfCall } from '../cases/case-id.ts';
 import type { Execution } from '../instruments/harness/execution.ts';
 import { withBrokenReads } from './attempts/broken-reads.ts';
 import { requestOf } from './attempts/request.ts';
+import { rerunOf } from './attempts/rerun.ts';
 import { faultCase, type Model, modelOf } from './faults/model.ts';
 import { bestFaultAmong, type CallFault, faultsAt, isKill, type PlannedFault } from './faults/plan.ts';
 import { faultWrite, sendWithFault } from './faults/write.ts';
@@ -47,6 +48,7 @@ export const callFaults: FaultKind = {
       ...rest,
       requests: [requestOf(context)],
       attempt: async () => withBrokenReads(context, await attempt(), repeat),
+      rerun: () => rerunOf(context, [context.plain], () => faultWrite({ model, ...context }, point, fault)),
     };
   },
 };

@@ -4,8 +4,9 @@ import { isSent } from '../instruments/effects/roles.ts';
 import { callsOf, type Reference, replyIn } from '../instruments/harness/sampler.ts';
 import type { Context } from './attempts/context.ts';
 import { caseRequest } from './attempts/request.ts';
+import { tentatively } from './attempts/tentatively.ts';
 import type { Kind } from './kind.ts';
-import { probe, tentatively } from './races/probe.ts';
+import { probe } from './races/probe.ts';
 import { swap } from './redeliveries.ts';
 
 /** @property usual the event of this test, and then the other one @property later the name of the other one */

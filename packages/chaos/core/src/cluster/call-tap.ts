@@ -56,7 +56,7 @@ export interface TracedCall {
   /** The text of its last block comment in SQL, clipped. It may hold payload. */
   readonly comment?: string;
   /** The cause of an error that the dependency itself has given. */
-  readonly error?: 'deadlock' | 'duplicate' | 'missing-table';
+  readonly error?: 'deadlock' | 'duplicate' | 'missing-table' | 'serialization';
   /** Of an HTTP write or a mail, whose effect no store shows. It holds payload, so results never do. */
   readonly http?: HttpWrite;
 }
@@ -95,6 +95,19 @@ export interface Trap {
    * `error`: the call has no effect, and the caller gets a transient error that this dependency really gives, with its consequences.
    */
   readonly action: 'hold' | 'hold-request' | 'hold-commit' | 'cut' | 'drop' | 'error';
+}
+
+/** Changes SQL on its way to PostgreSQL or MySQL, as a fix of the application would. Calls are still told as they were sent. */
+export interface Repair {
+  /** The shapes of the reads that get FOR UPDATE. */
+  readonly locks: readonly string[];
+  /** Each lasts from a statement of one shape to the nth of another on that connection, or else to `endTransactions`. */
+  readonly transactions: readonly {
+    readonly first: string;
+    readonly last?: { readonly shape: string; readonly occurrence: number };
+  }[];
+  /** Of all transactions. */
+  readonly isSerializable?: boolean;
 }
 
 export interface TapReading {
@@ -137,6 +150,10 @@ export interface CallTap {
   release(response: 'deliver' | 'lose'): Promise<void>;
   /** True: the held call stays held through later traps, and readings leave its connection out. False: all such calls go on. */
   park?(isParked: boolean): Promise<void>;
+  /** Replaces the last repair. Null removes it, and rolls back the transactions that it has kept open. */
+  repair?(repair: Repair | null): Promise<void>;
+  /** After a response: ends the transactions that a repair keeps open, unless their connection is in a call or held. */
+  endTransactions?(how: 'commit' | 'rollback'): Promise<void>;
   /** Resets the connections of these callers, and each new one, until the next list leaves them out. */
   disconnect(callers: readonly string[], options?: DisconnectOptions): Promise<void>;
 }

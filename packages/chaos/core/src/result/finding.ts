@@ -60,6 +60,8 @@ const fixChangeSchema = frameSchema.extend({
   call: z.string().optional(),
   /** Of a transaction: its last write. */
   until: frameSchema.optional(),
+  /** The commits before that write, which have to go. */
+  commits: z.array(frameSchema).optional(),
   library: z.enum(dataLibraries),
   /** The change in the terms of that library, such as `select_for_update()`. */
   code: z.string(),

@@ -111,5 +111,7 @@ const tapOf = (agent: Sidecar): CallerTap => ({
   set: (trap) => agent.call('tapSet', trap),
   release: (response) => agent.call('tapRelease', response),
   park: (isParked) => agent.call('tapPark', isParked),
+  repair: (repair) => agent.call('tapRepair', repair),
+  endTransactions: (how) => agent.call('tapEndTransactions', how),
   disconnect: (callers, options = {}) => agent.call('tapDisconnect', callers, options),
 });

@@ -4,7 +4,7 @@ import type { Dialect } from '../sql/tokens.ts';
 import { bindingOf, type Capabilities, encode, Fields, MAX_PAYLOAD, queryText } from './packets.ts';
 import type { Form } from './responses.ts';
 
-const codes = { quit: 0x01, query: 0x03, prepare: 0x16, execute: 0x17, longData: 0x18, close: 0x19, bulk: 0xfa };
+export const codes = { quit: 0x01, query: 0x03, prepare: 0x16, execute: 0x17, longData: 0x18, close: 0x19, bulk: 0xfa };
 /** MariaDB's id for the statement that was prepared last, which lets a caller execute it without waiting. */
 const LAST_PREPARED = 0xffff_ffff;
 
@@ -85,6 +85,10 @@ export class Commands {
         return others[code] ?? { form: 'results', name: `command ${code}` };
     }
   }
+
+  /** The statements that a command executes, if they were prepared. */
+  readonly executedBy = (body: string): readonly Statement[] =>
+    (body.charCodeAt(0) === codes.execute && this.#prepared.get(new Fields(body, 1).int(4))?.statements) || [];
 
   confirm(prepared: Prepared, facts: { readonly id: number; readonly parameters: number }): void {
     remember(this.#prepared, facts.id, Object.assign(prepared, facts));

@@ -7,7 +7,8 @@ import type { Decoder, OpenCall, Session } from '../wire/session.ts';
 import { housekeeping } from '../wire/tapped-connection.ts';
 import { type Command, Commands, withTypes } from './commands.ts';
 import { lockNamesOf } from './locks.ts';
-import { type Capabilities, encode, MAX_PAYLOAD, negotiated, type Packet, packet } from './packets.ts';
+import { type Capabilities, encode, MAX_PAYLOAD, negotiated, type Packet, packet, queryOf } from './packets.ts';
+import { MysqlRepairer } from './repairer.ts';
 import { type Response, responseTo, serverPacket, splitResponse, statusFlags } from './responses.ts';
 
 const causes: Partial<Record<number, TracedCall['error']>> = {
@@ -45,6 +46,15 @@ export function decoder(session: Session): Decoder {
   let hasTableLocks = false;
   let isUploading = false;
   let unreadable: Decoder | undefined;
+  const presentDialect = () => (status & statusFlags.noBackslashEscapes ? 'mysql-verbatim' : 'mysql');
+  if (tap)
+    tap.openRepairer = (connection) =>
+      new MysqlRepairer(connection, {
+        capabilities,
+        dialect: presentDialect(),
+        isAutocommitOff: (status & statusFlags.autocommit) === 0,
+        executedBy: commands.executedBy,
+      });
 
   function* requests(): Grammar {
     const { body } = yield* packet();
@@ -68,7 +78,7 @@ export function decoder(session: Session): Decoder {
   }
 
   function send(request: Packet): void {
-    const dialect = status & statusFlags.noBackslashEscapes ? 'mysql-verbatim' : 'mysql';
+    const dialect = presentDialect();
     const command = commands.read(request.body, capabilities, dialect);
     if (command === undefined) return;
     const { name, prepared, values = '' } = command;
@@ -95,7 +105,7 @@ export function decoder(session: Session): Decoder {
     if (prepared) prepared.hasLongData = false;
   }
 
-  const query = (text: string): string => (capabilities.hasAttributes ? '\x03\0\x01' : '\x03') + text;
+  const query = (text: string): string => queryOf(text, capabilities);
 
   function canSplit({ statements, command }: Pending): boolean {
     const commitsAlone =
@@ -161,13 +171,15 @@ export function decoder(session: Session): Decoder {
   function finish({ command, statements, call, failure }: Pending, response: Response): void {
     status = response.status ?? status;
     const error = causes[response.errorCode ?? 0];
-    if (error === 'deadlock') status &= ~statusFlags.inTransaction;
+    const repairer = tap?.repairer instanceof MysqlRepairer ? tap.repairer : undefined;
+    if (error === 'deadlock' || repairer?.session.hidesTransaction) status &= ~statusFlags.inTransaction;
     if (command.prepared && response.prepared) commands.confirm(command.prepared, response.prepared);
     const isInTransaction = (status & statusFlags.inTransaction) !== 0;
     const hasFailed = failure !== undefined || response.errorCode !== undefined;
     const result = sql.settle(statements, failure ? [] : response.results, { hasFailed, isInTransaction, error });
     if (!isInTransaction && pending.length === 0) sql.idle();
     session.settle(call, () => result, result.isDurable ? 'write' : 'read');
+    if (pending.length === 0) repairer?.afterResponse(hasFailed);
   }
 
   const plain = session.decoder(requests(), responses(), MAX_SQL);

@@ -116,6 +116,10 @@ export function parametersIn(fields: Fields, count: number, hasNames: boolean, k
   return { types, values };
 }
 
+/** The payload of a COM_QUERY. */
+export const queryOf = (sql: string, { hasAttributes }: Capabilities): string =>
+  (hasAttributes ? '\x03\0\x01' : '\x03') + sql;
+
 /** The SQL of a COM_QUERY. */
 export function queryText(body: string, { hasAttributes }: Capabilities): string {
   if (!hasAttributes) return body.slice(1);

@@ -11,7 +11,7 @@ import { schemaRewinder } from '../state/schema-rewinder.ts';
 import { followSequences } from '../state/sequences.ts';
 import { saveCounters } from './counters.ts';
 import { inPlainSession, readSchema } from './definitions.ts';
-import { editRows } from './edit.ts';
+import { addUniqueIndex, editRows } from './edit.ts';
 import { followTables, isBinary, quoted, type Table } from './tables.ts';
 import { guardTriggers, REWINDING } from './triggers.ts';
 
@@ -141,6 +141,7 @@ export const rewindMysql: OpenRewinder = async (url, mirror) => {
         }).catch(explained),
     }),
     edit: (edits) => editRows(url, tables(), edits),
+    addUniqueIndex: (table, columns) => addUniqueIndex(url, tables(), table, columns),
     saveSequences: () => saveCounters(url),
     close,
   };

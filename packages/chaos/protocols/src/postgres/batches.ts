@@ -17,6 +17,8 @@ const MAX_BATCH = 100_000;
 const MAX_NAME = 256;
 
 interface Query {
+  /** The body of its Parse. */
+  readonly parse: string;
   readonly sql: string;
   readonly statements: readonly Statement[];
 }
@@ -76,6 +78,8 @@ export class Batches {
     this.#pipeline = new Pipeline();
     this.#session.describe(call, () => housekeeping('postgres', 'connect'));
   }
+
+  readonly parseOf = (name: string): string | undefined => this.#prepared.get(name)?.parse;
 
   /** The first byte of a message has arrived. If it starts another call, the open one ends here. */
   announce(type: string): void {
@@ -170,7 +174,7 @@ export class Batches {
 
   #read(batch: Batch, type: string, body: string): void {
     const [one = '', two = ''] = 'QPBEC'.includes(type) ? body.split('\0', 2) : [];
-    if (type === 'P') remember(this.#prepared, one, { sql: clipped(two), statements: this.#parse(two) });
+    if (type === 'P') remember(this.#prepared, one, { parse: body, sql: clipped(two), statements: this.#parse(two) });
     if (type === 'C') (one.startsWith('S') ? this.#prepared : this.#portals).delete(one.slice(1));
     if (type === 'E') this.#add(batch, this.#portals.get(one) ?? this.#parse('fetch'), one.length + 10);
     if (type === 'F') this.#add(batch, this.#parse('select fastpath()'), Number.POSITIVE_INFINITY);

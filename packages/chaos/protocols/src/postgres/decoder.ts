@@ -3,6 +3,7 @@ import { opaque } from '../wire/opaque.ts';
 import type { Decoder, Session } from '../wire/session.ts';
 import { utf8 } from '../wire/shape.ts';
 import { Batches } from './batches.ts';
+import { PostgresRepairer } from './repairer.ts';
 
 /** SSLRequest and GSSENCRequest, to which the server replies with one byte. */
 const encryptionRequests = [80877103, 80877104];
@@ -28,6 +29,7 @@ export function decoder(session: Session): Decoder {
   let repeatsSync = false;
   let lastType = '';
   let encrypted: Decoder | undefined;
+  if (tap) tap.openRepairer = (connection) => new PostgresRepairer(connection, batches.parseOf);
 
   function* requests(): Grammar {
     do {

@@ -1,5 +1,13 @@
 import type { Client } from 'pg';
-import { LOCK_TIMEOUT_SECONDS, type RowEdit } from '../state/rewinder.ts';
+import {
+  ADDED_INDEX,
+  type AddedIndex,
+  bareName,
+  isNamed,
+  LOCK_TIMEOUT_SECONDS,
+  type RowEdit,
+  spellingsOf,
+} from '../state/rewinder.ts';
 import { inTransaction } from './databases.ts';
 import type { followServer } from './server.ts';
 import { idOf, type Table } from './tables.ts';
@@ -13,8 +21,10 @@ class MissingRow extends Error {}
 /** Only an error that the server has sent has a severity. */
 const isRefusal = (thrown: unknown): boolean => thrown instanceof MissingRow || 'severity' in Object(thrown);
 
+type Server = Awaited<ReturnType<typeof followServer>>;
+
 /** Each database has a transaction of its own. */
-export async function editRows(server: Awaited<ReturnType<typeof followServer>>, edits: readonly RowEdit[]) {
+export async function editRows(server: Server, edits: readonly RowEdit[]) {
   try {
     for (const { name, tables } of server.databases().values()) {
       const own = tables().flatMap((table) =>
@@ -41,3 +51,25 @@ async function editRow(client: Client, table: Table, { key, cells }: RowEdit): P
   const { rowCount } = await client.query(`${action} where ${idOf(table)} = $1`, [key, ...Object.values(cells ?? {})]);
   if (rowCount !== 1) throw new MissingRow();
 }
+
+export async function addUniqueIndex(server: Server, name: string, wanted: readonly string[]) {
+  const added: AddedIndex[] = [];
+  for (const database of server.databases().values()) {
+    for (const { relation, definition, name: own } of database.tables().filter((one) => isNamed(one.name, name))) {
+      const all = definition.split(',').map((column) => column.replace(/ \d+$/, ''));
+      const columns = spellingsOf(wanted, all);
+      if (columns === undefined) continue;
+      const alter = (action: string) =>
+        server.on(database.name, (client) =>
+          inTransaction(client, BEGIN, async () => void (await client.query(`alter table ${relation} ${action}`))),
+        );
+      await alter(`add constraint ${ADDED_INDEX} unique (${columns.map(quoted)})`).then(
+        () => added.push({ table: bareName(own), columns, drop: () => alter(`drop constraint ${ADDED_INDEX}`) }),
+        (thrown) => isRefusal(thrown) || Promise.reject(thrown),
+      );
+    }
+  }
+  return added;
+}
+
+const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;

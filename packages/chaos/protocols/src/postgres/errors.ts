@@ -7,6 +7,7 @@ export const codes = { conflict: '40001', deadlock: '40P01', terminated: '57P01'
 
 export const causes: Partial<Record<string, TracedCall['error']>> = {
   [codes.deadlock]: 'deadlock',
+  [codes.conflict]: 'serialization',
   '23505': 'duplicate',
   '42P01': 'missing-table',
 };

@@ -8,7 +8,7 @@ export { recordHttpWrite } from '../http/writes.ts';
 export type { RowLock, RowLocks } from '../postgres/row-locks.ts';
 export { Mirror, MOST_ROWS, type RowChange, type RowTraits, StoreTooLarge } from '../state/mirror.ts';
 export type { OwnPlace } from '../state/ownership.ts';
-export type { RowEdit } from '../state/rewinder.ts';
+export type { AddedIndex, RowEdit } from '../state/rewinder.ts';
 export { EXPIRING, KEYLESS, type Reference, type Store, type StoreOptions } from '../state/store.ts';
 export { type OwnStore, verifyOwnership } from './own-store.ts';
 

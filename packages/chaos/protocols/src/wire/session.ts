@@ -134,12 +134,13 @@ export class Session {
     if (tap) tap.onRelease = resume;
     return {
       fromCaller: (bytes) => {
+        tap?.updateRepairer();
         backlog.add(bytes);
         resume();
         if (!tap) this.wire.toDependency(bytes);
       },
       fromDependency: (bytes) => {
-        parseResponses(bytes);
+        parseResponses(tap?.repairer?.responses(bytes) ?? bytes);
         resume();
         this.respond(tap?.takeResponses() ?? bytes, this.#completed.splice(0));
       },

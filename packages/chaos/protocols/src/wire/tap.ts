@@ -1,7 +1,11 @@
-import type { DirectedLink, DisconnectOptions, TapReading, Trap } from '@qflow/core';
+import { setTimeout } from 'node:timers/promises';
+import type { DirectedLink, DisconnectOptions, Repair, TapReading, Trap } from '@qflow/core';
 import { MAX_CALLS, Recorder } from './recorder.ts';
 import { TappedConnection } from './tapped-connection.ts';
 import type { Wire } from './wire.ts';
+
+/** For a server to respond to the COMMIT of a repair. */
+const END_WITHIN_MS = 2_000;
 
 /** Adds a new connection of one link to the tap. */
 export type LinkTap = (wire: Wire) => TappedConnection;
@@ -60,6 +64,20 @@ export class Tap {
   park(isParked: boolean): void {
     if (isParked) for (const connection of this.#unparked.filter(({ isHeld }) => isHeld)) this.#parked.add(connection);
     else for (const connection of this.#parked) if (this.#parked.delete(connection)) connection.release('deliver');
+  }
+
+  async repair(repair: Repair | null): Promise<void> {
+    await this.endTransactions('rollback');
+    this.#recorder.repair = repair ?? undefined;
+  }
+
+  /** Resolves once the servers have ended them, so that a reading of the stores shows their writes. */
+  async endTransactions(how: 'commit' | 'rollback'): Promise<void> {
+    const connections = [...this.#connections];
+    for (const { repairer, isHeld, open } of connections)
+      if (!isHeld && open.length === 0) repairer?.endTransaction(how);
+    const isWaiting = () => connections.some(({ repairer, hasEnded }) => repairer?.isWaiting && !hasEnded);
+    for (let waitedMs = 0; waitedMs < END_WITHIN_MS && isWaiting(); waitedMs++) await setTimeout(1);
   }
 
   disconnect(callers: readonly string[], options: DisconnectOptions = {}): void {

@@ -2,6 +2,7 @@ import type { DirectedLink, TracedCall, Trap } from '@qflow/core';
 import { machineNs } from './call-log.ts';
 import { Outbox } from './outbox.ts';
 import type { Recorder } from './recorder.ts';
+import type { RepairedConnection, Repairer } from './repairer.ts';
 import type { Wire } from './wire.ts';
 
 /** The facts of a call that its request shows. */
@@ -79,6 +80,10 @@ export class TappedConnection {
   onRelease: (() => void) | undefined;
   /** The last call of each open transaction. A decoder whose transactions span connections replaces this. */
   transactions = (): readonly TracedCall[] => (this.last?.isInTransaction ? [this.last] : []);
+  /** Set by a decoder whose protocol can be repaired. */
+  openRepairer: ((connection: RepairedConnection) => Repairer) | undefined;
+  /** Only while a repair is in force, and until the next request after it. */
+  repairer: Repairer | undefined;
   readonly #recorder: Recorder;
   readonly #forget: () => void;
   readonly #id: number;
@@ -246,7 +251,22 @@ export class TappedConnection {
     const mayChange =
       this.keepsRequests || this.isPaused || (this.#recorder.trapOn(this.link)?.action ?? 'hold') !== 'hold';
     const bytes = this.requests.take(mayChange && this.requests.isWhole && !this.#isStopped);
-    if (bytes.length > 0) this.#wire.toDependency(bytes);
+    if (bytes.length > 0) this.#wire.toDependency(this.repairer?.requests(bytes) ?? bytes);
+  }
+
+  /** Ahead of a request. A repairer can only come or go between two calls, when no message is under way. */
+  updateRepairer(): void {
+    const { repair } = this.#recorder;
+    if ((repair === undefined) === (this.repairer === undefined) || this.last === undefined) return;
+    const isBetweenCalls = this.#open.size === 0 && this.requests.isWhole && this.requests.draftBytes === 0;
+    if (!isBetweenCalls || this.isHeld || this.repairer?.isIdle === false) return;
+    this.repairer =
+      repair &&
+      this.openRepairer?.({
+        repair: () => this.#recorder.repair,
+        toServer: (bytes) => this.#wire.toDependency(bytes),
+        isInTransaction: this.last.isInTransaction,
+      });
   }
 
   /** Removes the bytes that the caller may have now. */

@@ -72,6 +72,7 @@ export class Subjects {
       twoItems: () => this.#readsOfTwoItems(sample).map(([own, other]) => this.#twoItemsOf(sample, own, other)),
       read: () => this.#faultedRead(sample).map((read) => replayer.readOf(read, sample))[0],
       data: () => dataOf(this.#recording, replayer, sample),
+      addUniqueIndex: (table, columns) => this.#recording.timeline.addUniqueIndex(table, columns),
       otherEvents: () => otherEventsOf(this.#recording, replayer, sample),
       firstUse: (plain) => {
         // A rewind brings back a first use that the stores decide on. One that the server remembers needs a restart.

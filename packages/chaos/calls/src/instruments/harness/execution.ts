@@ -1,6 +1,7 @@
 import { basename } from 'node:path';
 import { type Fact, factOfRead, factsOf, sharedBy, sharedFactsOf, withNewRows } from '../effects/facts.ts';
 import type { Names } from '../effects/fields.ts';
+import { isError } from '../effects/status.ts';
 import { isSameTable } from '../trace/call.ts';
 import type { Entry, Reply, Scenario, State } from './entry.ts';
 import type { Instruments } from './instruments.ts';
@@ -86,7 +87,7 @@ export class Execution {
 
   async #send(lane: number, retries: boolean): Promise<Reply> {
     const entry = this.#scenario.entries[lane]!;
-    const reply = await this.#instruments.requester.send(() => entry.invoke(this.#state, lane, { retries }));
+    const reply = await this.#instruments.requester.send(() => entry.invoke(this.#state, lane, { retries }), isError);
     this.replies[lane] = reply;
     return reply;
   }

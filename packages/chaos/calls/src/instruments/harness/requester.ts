@@ -106,9 +106,11 @@ export class Requester {
   }
 
   /** Every invocation passes here, so that its calls count as its own. */
-  send<Result extends object>(invoke: () => Promise<Result>): Promise<Result> {
+  async send<Result extends object>(invoke: () => Promise<Result>, hasFailed = (_: Result) => false): Promise<Result> {
     this.firstSentMs = Math.min(this.firstSentMs, this.#recorder.nowMs);
-    return this.#deferral.guard(this.#recorder.during(invoke));
+    const result = await this.#deferral.guard(this.#recorder.during(invoke));
+    await this.#recorder.endTransactions(hasFailed(result));
+    return result;
   }
 
   /** Whether the jobs of these requests have made their calls in this trace. A request may make a call of the same shape itself. */

@@ -1,5 +1,5 @@
 import { type Cluster, type Folders, type LeftOut, messageOf } from '@qflow/core';
-import { type RowEdit, StoreTooLarge } from '@qflow/protocols/readers';
+import { type AddedIndex, type RowEdit, StoreTooLarge } from '@qflow/protocols/readers';
 import type { Application } from '@qflow/systems';
 import { FolderPart, isFile, openFolders } from './folders.ts';
 import { outsidePart } from './outside.ts';
@@ -111,6 +111,20 @@ export class Timeline {
         if (own.length > 0 && !(await store.edit?.(own))) return false;
       }
       return true;
+    });
+  }
+
+  /** Adds it to each table of this name. It has to be dropped before the next rewind. Undefined where no store takes it. */
+  addUniqueIndex(table: string, columns: readonly string[]): Promise<AddedIndex | undefined> {
+    return this.#inTurn(async () => {
+      const added: AddedIndex[] = [];
+      for (const store of this.#stores) added.push(...((await store.addUniqueIndex?.(table, columns)) ?? []));
+      const [first] = added;
+      async function drop(): Promise<void> {
+        // A second call goes on where the first has failed.
+        for (; added.length > 0; added.pop()) await added.at(-1)!.drop();
+      }
+      return first && { ...first, drop: () => this.#inTurn(drop) };
     });
   }
 

@@ -1,4 +1,4 @@
-import type { CallTap, CaseRun, Service, TapReading, TracedCall, Trap } from '@qflow/core';
+import type { CallTap, CaseRun, Repair, Service, TapReading, TracedCall, Trap } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
 import { Background } from './background.ts';
 import { brief, type Call, keyOf, mayTakeBacklog } from './call.ts';
@@ -62,6 +62,7 @@ export class Recorder {
   #requests = 0;
   #lastRequest = { fromNs: 0, toNs: 0 };
   #hasTrap = false;
+  #isRepaired = false;
   #mayHaveOneWayCalls = false;
   #activeAtMs = 0;
   #respondedAtNs = Number.POSITIVE_INFINITY;
@@ -180,6 +181,23 @@ export class Recorder {
       skipsEmpty: isPoll && !isOfTimer,
       action,
     });
+  }
+
+  /** The proxies change statements until the result is disposed of. */
+  async repair(repair: Repair): Promise<AsyncDisposable> {
+    await this.tap.repair?.(repair);
+    this.#isRepaired = true;
+    return {
+      [Symbol.asyncDispose]: async () => {
+        this.#isRepaired = false;
+        await this.tap.repair?.(null);
+      },
+    };
+  }
+
+  /** A transaction that a repair has begun ends with its request at the latest, and no proxy sees a request end. */
+  async endTransactions(hasFailed: boolean): Promise<void> {
+    if (this.#isRepaired) await this.tap.endTransactions?.(hasFailed ? 'rollback' : 'commit');
   }
 
   /** This trace has a fault that needs no trap. */

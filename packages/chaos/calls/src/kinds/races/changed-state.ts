@@ -11,10 +11,11 @@ import type { Entry, Origin } from '../../instruments/harness/entry.ts';
 import { entryIn, firstSampleOf, traceIn } from '../../instruments/harness/sampler.ts';
 import { type Call, isAmong } from '../../instruments/trace/call.ts';
 import { type Context, once } from '../attempts/context.ts';
+import { tentatively } from '../attempts/tentatively.ts';
 import type { Hold } from './holds.ts';
 import { writtenBy } from './holds.ts';
 import { learnOrders, type Orders } from './orders.ts';
-import { isStopped, isStoppedByCheck, probe, repeatedOrigin, type Sent, tentatively } from './probe.ts';
+import { isStopped, isStoppedByCheck, probe, repeatedOrigin, type Sent } from './probe.ts';
 import { raceInAnyProcesses } from './two-processes.ts';
 
 /** Each run from the state repeats them, so the number is small. An entry with jobs is slower, and gets fewer. */

@@ -1,10 +1,8 @@
-import { NOTHING } from '../../cases/case.ts';
-import { EditRefused } from '../../cases/data.ts';
 import { isError } from '../../instruments/effects/status.ts';
 import { type Entry, NotServed, type Origin, type Reply, type State } from '../../instruments/harness/entry.ts';
-import { Unanswered } from '../../instruments/harness/outside-calls.ts';
 import type { Call } from '../../instruments/trace/call.ts';
 import type { Context } from '../attempts/context.ts';
+import { tentatively } from '../attempts/tentatively.ts';
 
 /** One invocation, with the calls that it and its jobs have made. */
 export interface Sent {
@@ -37,27 +35,6 @@ async function sendOnce({ recorder, requester, deferral, run }: Context, entry: 
   await requester.rest([reply], true);
   await deferral.finish();
   return { reply, calls: [...recorder.trace] };
-}
-
-/**
- * Runs entries without a race in a state that no test has had.
- *
- * The application may never be in that state, so nothing that happens here is a finding. Undefined where a store has refused the
- * state, or where the application has crashed, has leaked, or has called a service that gave no answer.
- */
-export async function tentatively<Result>(context: Context, work: () => Promise<Result>): Promise<Result | undefined> {
-  const { verifier, outside, sandbox } = context;
-  let result: Result | undefined;
-  const attempt = await verifier.checked(async () => {
-    const missed = outside.begin();
-    result = await outside.during(work).catch((thrown) => {
-      if ([EditRefused, Unanswered, NotServed].some((obstacle) => thrown instanceof obstacle)) return undefined;
-      throw thrown;
-    });
-    if (sandbox?.dropRefusals?.() || missed() !== undefined) result = undefined;
-    return NOTHING;
-  }, true)();
-  return attempt?.violations.length === 0 ? result : undefined;
 }
 
 /** Sends entries one after the other, until one is stopped. */

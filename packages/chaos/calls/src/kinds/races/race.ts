@@ -1,4 +1,4 @@
-import { type Attempt, type Case, NOTHING } from '../../cases/case.ts';
+import { type Attempt, type Case, NOTHING, type RerunOptions } from '../../cases/case.ts';
 import type { Step } from '../../cases/steps.ts';
 import { minorViolation, type Violation } from '../../cases/violation.ts';
 import { isFailure, noiseOf, onlyWarns } from '../../findings/policy.ts';
@@ -11,6 +11,7 @@ import { brief } from '../../instruments/trace/call.ts';
 import { withBrokenReads } from '../attempts/broken-reads.ts';
 import { type Context, once } from '../attempts/context.ts';
 import { caseRequest } from '../attempts/request.ts';
+import { rerunOf } from '../attempts/rerun.ts';
 import type { Verifier } from '../attempts/verifier.ts';
 import { holdWhileJobRuns } from './before-job.ts';
 import type { Expected } from './endings.ts';
@@ -46,16 +47,33 @@ export function raceOf(context: Context, orders: Orders, hold: Hold): Case {
     callsAsSecond,
     relearn,
     recheck,
+    rerun: () => ({
+      ...rerunOf(context, serial, (options) => rerun(context, orders, hold, options)),
+      hold,
+      lanes: orders.held,
+    }),
   };
 }
 
-/** Runs the race, and gives the means to judge it. Null: its call was not made. */
-async function raced(context: Context, execution: Execution, orders: Orders, hold: Hold) {
+/** With one look, and by the references so far. It stands for no other hold. */
+async function rerun(context: Context, orders: Orders, own: Hold, options: RerunOptions): Promise<Attempt | null> {
+  const hold: Hold = options.hold ? { ...own, ...options.hold, action: 'hold' } : own;
+  const execution = await context.sampler.begin(orders);
+  await using _ = await options.prepare?.();
+  const end = await raced(context, execution, orders, hold, []);
+  if (end === null) return null;
+  const ofResponses = end.judgeResponses();
+  const hangs = ofResponses.some(({ rule }) => rule === 'hang');
+  return described(context, orders, hold, end, hangs ? [] : await end.look(), ofResponses);
+}
+
+/** Runs the race, and gives the means to judge it. Null: its call was not made. @param done gets its interleaving */
+async function raced(context: Context, execution: Execution, orders: Orders, hold: Hold, done = racedOf(orders)) {
   const { sampler } = context;
   const interleaving = await (hold.isBeforeJob ? holdWhileJobRuns : interleave)(context, execution, orders, hold);
   if (interleaving === null) return null;
   const { wait, midJob, steps } = interleaving;
-  racedOf(orders).push({ hold, wait, steps });
+  done.push({ hold, wait, steps });
   const calls = steps.flatMap(({ call }: Step) => call ?? []);
   function judge(facts: readonly Fact[]): readonly Violation[] {
     const expected = orders.expected();

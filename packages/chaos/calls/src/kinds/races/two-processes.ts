@@ -50,6 +50,7 @@ export function raceInAnyProcesses(context: Context, orders: Orders, hold: Hold)
     attempt,
     relearn: async (hasMismatch) => shown.relearn?.(hasMismatch),
     recheck: async () => shown.recheck?.(),
+    rerun: () => shown.rerun!(),
   };
 }
 

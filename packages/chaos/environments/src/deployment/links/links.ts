@@ -92,6 +92,8 @@ export async function openLinks(
     set: (trap) => call('tapSet', trap),
     release: (response) => call('tapRelease', response),
     park: (isParked) => call('tapPark', isParked),
+    repair: (repair) => call('tapRepair', repair),
+    endTransactions: (how) => call('tapEndTransactions', how),
     disconnect: (callers, options = {}) => call('tapDisconnect', callers, options),
   };
 

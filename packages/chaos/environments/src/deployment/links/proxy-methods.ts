@@ -1,4 +1,4 @@
-import type { DirectedLink, DisconnectOptions, Trap } from '@qflow/core';
+import type { DirectedLink, DisconnectOptions, Repair, Trap } from '@qflow/core';
 import type { Tap } from '@qflow/protocols';
 import { activeRules } from './active-rules.ts';
 import { probeCall } from './call-probe.ts';
@@ -32,6 +32,8 @@ export function proxyMethods(links: readonly Link[], tap: Tap) {
     tapSet: (trap: Trap) => tap.set(trap),
     tapRelease: (response: 'deliver' | 'lose') => tap.release(response),
     tapPark: (isParked: boolean) => tap.park(isParked),
+    tapRepair: (repair: Repair | null) => tap.repair(repair),
+    tapEndTransactions: (how: 'commit' | 'rollback') => tap.endTransactions(how),
     tapDisconnect: (callers: readonly string[], options: DisconnectOptions) => tap.disconnect(callers, options),
   };
 }

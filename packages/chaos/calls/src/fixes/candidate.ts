@@ -1,0 +1,49 @@
+import type { FixChange, Repair } from '@qflow/core';
+import type { CaseRequest } from '../cases/case.ts';
+import { type Call, countOf } from '../instruments/trace/call.ts';
+
+/** One change of one request, at a call. */
+export interface Change {
+  readonly kind: FixChange['kind'];
+  readonly lane: 0 | 1;
+  readonly request: CaseRequest;
+  readonly call: Call;
+  /** Of a transaction. */
+  readonly last?: Call;
+  /** Of an index. */
+  readonly columns?: readonly string[];
+}
+
+/** A repair that is worth a try. */
+export interface Candidate {
+  /** Its kind and its table. One fix has the same in all cases of its finding. */
+  readonly name: string;
+  readonly changes: readonly Change[];
+}
+
+export const isSql = ({ protocol }: Call): boolean => protocol === 'postgres' || protocol === 'mysql';
+
+export const callsBetween = ({ calls }: CaseRequest, first: Call, last: Call): readonly Call[] =>
+  calls.slice(calls.indexOf(first), calls.indexOf(last) + 1);
+
+export function areInOneTransaction(request: CaseRequest, first: Call, last: Call): boolean {
+  const own = callsBetween(request, first, last).filter(({ connection }) => connection === first.connection);
+  return own.includes(last) && own.every(({ isInTransaction }) => isInTransaction);
+}
+
+/** The part of a candidate that the proxies carry out. */
+export function repairOf({ changes }: Candidate): Repair {
+  const transactions = changes.flatMap(({ request, call, last }) => {
+    if (last === undefined || areInOneTransaction(request, call, last)) return [];
+    const occurrence = countOf(last, callsBetween(request, call, last));
+    return { first: call.shape, last: { shape: last.shape, occurrence } };
+  });
+  // A proxy cannot tell two requests apart that begin with the same statement, so their transactions end with their responses.
+  const isAmbiguous = (one: (typeof transactions)[number]): boolean =>
+    transactions.some(({ first, last }) => first === one.first && JSON.stringify(last) !== JSON.stringify(one.last));
+  return {
+    locks: changes.flatMap(({ kind, call }) => (kind === 'lock' ? call.shape : [])),
+    transactions: transactions.map((one) => (isAmbiguous(one) ? { first: one.first } : one)),
+    isSerializable: changes.some(({ kind }) => kind === 'serializable'),
+  };
+}

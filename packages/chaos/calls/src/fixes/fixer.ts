@@ -1,0 +1,163 @@
+/**
+ * Tries to repair the findings of one entry, while its state can still be restored.
+ *
+ * Three holds of `POST /spend` have lost an update. `race-candidates.ts` proposes a lock on the read of the card, `trial.ts` has the
+ * proxy add FOR UPDATE to that statement and runs the three cases again, and `wording.ts` tells the user which line to change.
+ * The user's files never change, and only stores that the run rewinds get a repair.
+ */
+import { type FixChange, groupsOf, type TriedFix } from '@qflow/core';
+import { uniq, uniqBy } from 'es-toolkit';
+import type { Rerun } from '../cases/case.ts';
+import type { Findings } from '../findings/findings.ts';
+import { idOf } from '../findings/identity.ts';
+import type { Occurrence } from '../findings/occurrence.ts';
+import type { Instruments } from '../instruments/harness/instruments.ts';
+import { isSame } from '../instruments/trace/call.ts';
+import { type Candidate, type Change, callsBetween } from './candidate.ts';
+import { candidatesOfFault } from './fault-candidates.ts';
+import { candidatesOfRace } from './race-candidates.ts';
+import { type FailedCase, type Success, Trial } from './trial.ts';
+import { codeOf, hasExplicitCommits, sentenceOfFix } from './wording.ts';
+
+/** By the id of a finding: the repair that has worked on all its cases so far, or null. */
+export type Fixes = Map<string, { readonly name: string; readonly fix: TriedFix } | null>;
+
+export interface Failed {
+  readonly occurrence: Occurrence;
+  readonly rerun: Rerun | undefined;
+}
+
+/** The failed cases of one finding that have the same requests and the same state. */
+type OfPair = readonly [FailedCase, ...FailedCase[]];
+
+/** A single run cannot show a failure that comes by chance, or one that only further reads reveal. */
+export const canRerun = ({ violation }: Occurrence, rerun: Rerun | undefined): rerun is Rerun =>
+  rerun?.scenario.origin.isRewound === true &&
+  !rerun.scenario.origin.isFresh &&
+  violation.rule !== 'unrepeated' &&
+  !violation.isRaisedByRead;
+
+export class Fixer {
+  readonly #instruments: Instruments;
+  readonly #findings: Findings;
+  readonly #fixes: Fixes;
+  readonly #isOver: () => boolean;
+
+  /** @param isOver no further repair is tried */
+  constructor(instruments: Instruments, findings: Findings, fixes: Fixes, isOver: () => boolean) {
+    this.#instruments = instruments;
+    this.#findings = findings;
+    this.#fixes = fixes;
+    this.#isOver = isOver;
+  }
+
+  async tryAll(failed: readonly Failed[]): Promise<void> {
+    for (const cases of groupsOf(failed, ({ occurrence }) => idOf(occurrence))) {
+      const id = idOf(cases[0].occurrence);
+      if (this.#fixes.get(id) === null) continue;
+      const usable = cases.flatMap(({ occurrence, rerun }) =>
+        canRerun(occurrence, rerun) ? { occurrence, rerun } : [],
+      );
+      const found = usable.length === cases.length ? await this.#search(id, usable) : undefined;
+      if (found !== undefined || !this.#isOver()) this.#note(id, found);
+    }
+  }
+
+  /** The first kind of repair that works for every pair. */
+  async #search(id: string, cases: readonly FailedCase[]) {
+    const scenarios = cases.map(({ rerun }) => rerun.scenario);
+    const pairs = groupsOf(cases.toSorted(byHold), ({ rerun }) => String(scenarios.indexOf(rerun.scenario)));
+    const candidates = pairs.map(([first]) => this.#candidatesOf(first));
+    const earlier = this.#fixes.get(id)?.name;
+    const names = uniq(candidates[0]!.map(({ name }) => name))
+      .filter((name) => name === (earlier ?? name))
+      .filter((name) => candidates.every((own) => own.some((one) => one.name === name)));
+    for (const name of names) {
+      const successes: Success[] = [];
+      for (const [place, pair] of pairs.entries()) {
+        const named = candidates[place]!.filter((one) => one.name === name);
+        const success = await this.#firstSuccess(id, named, pair);
+        if (success === undefined) break;
+        successes.push(success);
+      }
+      if (successes.length === pairs.length) return { name, fix: await this.#fixOf(successes) };
+    }
+    return undefined;
+  }
+
+  #candidatesOf({ occurrence, rerun: { hold } }: FailedCase): readonly Candidate[] {
+    return hold === undefined
+      ? candidatesOfFault(occurrence)
+      : candidatesOfRace(occurrence, hold, this.#instruments.stores.foreignKeys);
+  }
+
+  async #firstSuccess(id: string, candidates: readonly Candidate[], pair: OfPair): Promise<Success | undefined> {
+    for (const candidate of candidates) {
+      if (this.#isOver()) break;
+      const trial = new Trial(this.#instruments, candidate, pair);
+      const success = await trial.run((other) => idOf(other) !== id && this.#findings.has(other));
+      if (success !== undefined) return success;
+    }
+    return undefined;
+  }
+
+  async #fixOf(successes: readonly Success[]): Promise<TriedFix> {
+    const fixes: TriedFix[] = [];
+    for (const { changes, newErrors, names } of successes) {
+      const located: FixChange[] = [];
+      for (const change of changes) located.push(await this.#located(change, names));
+      fixes.push({ changes: located, newErrors: [...newErrors] });
+    }
+    return joined(fixes);
+  }
+
+  async #located(change: Change, names: Success['names']): Promise<FixChange> {
+    const { kind, request, call, last } = change;
+    const { library, ...frame } = await this.#findings.siteOf(request, call);
+    if (kind === 'unique-index' && names !== undefined) {
+      const index = { kind, library, table: names.table, columns: [...names.columns] };
+      return { ...frame, ...index, code: codeOf(index, call) };
+    }
+    if (last === undefined) {
+      const lock = { kind, library, table: call.touches[0] ?? '' };
+      return { ...frame, ...lock, call: call.shape, code: codeOf(lock, call) };
+    }
+    const frameOf = (one: typeof call) => this.#findings.siteOf(request, one).then(({ library: _, ...rest }) => rest);
+    const commits = [];
+    for (const one of hasExplicitCommits(library) ? callsBetween(request, call, last) : [])
+      if (one.kind === 'commit' && one.to === call.to) commits.push(await frameOf(one));
+    return {
+      ...frame,
+      kind,
+      library,
+      until: await frameOf(last),
+      ...(commits.length > 0 && { commits: uniqBy(commits, (one) => JSON.stringify(one)) }),
+      code: codeOf({ kind, library }, call),
+    };
+  }
+
+  /** Another worker may have tried other cases of the finding meanwhile. */
+  #note(id: string, found: { readonly name: string; readonly fix: TriedFix } | undefined): void {
+    const earlier = this.#fixes.get(id);
+    const works = found !== undefined && earlier !== null && found.name === (earlier ?? found).name;
+    const fix = works ? joined([...(earlier ? [earlier.fix] : []), found.fix]) : undefined;
+    this.#fixes.set(id, fix ? { name: found!.name, fix } : null);
+    this.#findings.setFix(id, fix && { fix, cure: sentenceOfFix(fix) });
+  }
+}
+
+/** The earliest hold first, since a repair has to come before it. */
+function byHold(one: FailedCase, other: FailedCase): number {
+  const placeOf = ({ occurrence, rerun: { hold } }: FailedCase): number =>
+    hold ? occurrence.requests![hold.held]!.calls.findIndex((call) => isSame(call, hold.point)) : 0;
+  return placeOf(one) - placeOf(other);
+}
+
+function joined(fixes: readonly TriedFix[]): TriedFix {
+  const changes = uniqBy(
+    fixes.flatMap((one) => one.changes),
+    ({ call, ...rest }) => JSON.stringify(rest.line === undefined ? { call, ...rest } : rest),
+  );
+  const newErrors = uniq(fixes.flatMap((one) => one.newErrors ?? []));
+  return { changes, ...(newErrors.length > 0 && { newErrors }) };
+}

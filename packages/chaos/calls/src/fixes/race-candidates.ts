@@ -1,0 +1,138 @@
+/**
+ * Chooses the repairs that are tried on a race. Those come first that give the application no new error to handle.
+ *
+ * A request reads its owner, counts that owner's boards, and inserts a board. The count goes stale. The candidates are a lock on the
+ * boards, a lock on the owner, a unique index on the columns that the request has looked for, and SERIALIZABLE.
+ *
+ * A lock on the user's session would also keep two requests of one test apart, but not those of two users. So only the rows of the
+ * stale read are locked, and the parents by which it has looked them up.
+ */
+import { uniq, uniqBy } from 'es-toolkit';
+import type { CaseRequest, Rerun } from '../cases/case.ts';
+import type { Occurrence } from '../findings/occurrence.ts';
+import { wrongRowsIn } from '../findings/wrong-rows.ts';
+import type { ForeignKey } from '../instruments/state/stores.ts';
+import { type Call, hasData, isAmong, isSame, isSameTable, plainTable } from '../instruments/trace/call.ts';
+import { areInOneTransaction, type Candidate, type Change, isSql } from './candidate.ts';
+import { checksBefore } from './stale-read.ts';
+
+const MOST_LOCKS = 4;
+
+/** One request of a race. */
+interface Side {
+  readonly lane: 0 | 1;
+  readonly request: CaseRequest;
+  /** Its statements up to the last one that has to be protected. */
+  readonly calls: readonly Call[];
+  /** The tables that the other request writes. */
+  readonly contested: readonly string[];
+}
+
+export function candidatesOfRace(
+  occurrence: Occurrence,
+  hold: NonNullable<Rerun['hold']>,
+  foreignKeys: readonly ForeignKey[],
+): readonly Candidate[] {
+  const checks = checksBefore(occurrence, hold).filter(isSql);
+  const stale = checks.find((call) => occurrence.staleRead && isSame(call, occurrence.staleRead.call)) ?? checks.at(-1);
+  if (stale === undefined) return [];
+  const held = sideOf(occurrence, hold.held, hold.point.isOfJob);
+  const other = sideOf(occurrence, hold.held === 0 ? 1 : 0, false);
+  const locks = readsToLock(held, stale, foreignKeys).map((read) => lockOf(read, held, other));
+  // One error in place of another is no fix.
+  const withErrors =
+    occurrence.violation.rule === 'error-in-race' ? [] : [indexOf(stale, held), serializableOf(stale, held, other)];
+  return [...locks, ...withErrors].filter(({ changes }) => changes.length > 0);
+}
+
+function sideOf(occurrence: Occurrence, lane: 0 | 1, isOfJob: boolean): Side {
+  const request = occurrence.requests![lane]!;
+  const contested = occurrence.requests![1 - lane]!.calls.flatMap(({ writes }) => writes);
+  const all = request.calls.filter((call) => isSql(call) && call.isOfJob === isOfJob && isStatement(call));
+  const checked = all.flatMap(({ kind, touches }) => (kind === 'read' ? touches : []));
+  const damaged = wrongRowsIn(occurrence).map(({ table }) => table);
+  const matters = (table: string): boolean =>
+    damaged.length === 0 || isAmong(table, damaged) || (isAmong(table, checked) && isAmong(table, contested));
+  const last =
+    all.findLast(({ writes }) => writes.some(matters)) ?? all.findLast(({ kind }) => kind === 'write') ?? all.at(-1);
+  return { lane, request, contested, calls: all.slice(0, all.indexOf(last!) + 1) };
+}
+
+const isStatement = (call: Call): boolean => hasData(call) && call.kind !== 'commit';
+
+/** An empty result has no row to lock, and FOR UPDATE refuses a count. */
+const isLockable = ({ kind, isEmpty, shape }: Call): boolean =>
+  kind === 'read' && !isEmpty && /^select (?!distinct |exists|(count|sum|min|max|avg)\()/.test(shape);
+
+const isLocked = ({ shape }: Call): boolean => / for (no key )?update\b/.test(shape);
+
+const tableOf = ({ touches: [table = ''] }: Call): string => table;
+
+/** The nearest to the stale read first. */
+function readsToLock({ calls, contested }: Side, stale: Call, foreignKeys: readonly ForeignKey[]): readonly Call[] {
+  const own = stale.touches.filter((table) => isAmong(table, contested));
+  const conditions = stale.shape.replace(/^.*? from /, '').split(/\W+/);
+  // A long shape has lost its conditions.
+  const isAsked = (column: string): boolean => stale.shape.includes('…') || conditions.includes(column.toLowerCase());
+  const parents = foreignKeys.flatMap(({ table, column, target }) =>
+    isAmong(table, own) && isAsked(column) ? target : [],
+  );
+  const earlier = calls
+    .slice(0, calls.indexOf(stale) + 1)
+    .filter(isLockable)
+    .toReversed();
+  const reads = [own, parents].flatMap((tables) => earlier.filter((call) => isAmong(tableOf(call), tables)));
+  return uniqBy(reads, ({ shape }) => shape).slice(0, MOST_LOCKS);
+}
+
+/** The other request locks the same row, if it reads that before its writes. */
+function lockOf(read: Call, held: Side, other: Side): Candidate {
+  const ofOther = other.calls
+    .slice(0, -1)
+    .filter((call) => isLockable(call) && isSameTable(tableOf(call), tableOf(read)));
+  const counterpart = ofOther.find(({ shape }) => shape === read.shape) ?? ofOther[0];
+  const shapes = uniq([read.shape, counterpart?.shape ?? read.shape]);
+  return { name: `lock ${plainTable(tableOf(read))}`, changes: [held, other].flatMap((side) => locksIn(side, shapes)) };
+}
+
+/** A lock ends with its transaction, so that has to reach the last write. */
+function locksIn({ lane, request, calls }: Side, shapes: readonly string[]): readonly Change[] {
+  const last = calls.at(-1)!;
+  const all = calls.filter(({ shape }) => shapes.includes(shape));
+  const lasting = all.filter((call) => areInOneTransaction(request, call, last));
+  const reads = uniqBy(lasting.length > 0 ? lasting : all, ({ shape }) => shape);
+  const locks = reads.filter((call) => !isLocked(call)).map((call): Change => ({ kind: 'lock', lane, request, call }));
+  const [first] = reads;
+  return first === undefined || lasting.length > 0
+    ? locks
+    : [...locks, { kind: 'transaction', lane, request, call: first, last }];
+}
+
+/** Only for a row that was looked for by plain equality, and then inserted. Rows in another state, such as cancelled ones, may be many. */
+function indexOf(stale: Call, { lane, request, calls }: Side): Candidate {
+  const table = tableOf(stale);
+  const isInserted = calls.some(({ shape, writes }) => shape.startsWith('insert ') && isAmong(table, writes));
+  const condition = / where (.*?)(?: order by | limit | fetch |$)/.exec(stale.shape)?.[1] ?? '';
+  const columns = condition
+    .replace(/[()]|::\w+/g, '')
+    .split(' and ')
+    .map((part) => /^(?:\? = )?(?:\w+\.)*(\w+)(?: = \?)?$/.exec(part)?.[1])
+    .map((column, place) => (condition.split(' and ')[place]!.includes('?') ? column : undefined));
+  const isKey = (column: string | undefined): column is string =>
+    column !== undefined && !/(^|_)(state|status|active|deleted|enabled|is)($|_)/.test(column);
+  const fits = stale.isEmpty && stale.touches.length === 1 && isInserted && columns.every(isKey);
+  return {
+    name: `index ${plainTable(table)}`,
+    changes: fits ? [{ kind: 'unique-index', lane, request, call: stale, columns: uniq(columns) }] : [],
+  };
+}
+
+/** PostgreSQL finds a conflict only between two transactions that both have this level. */
+function serializableOf(stale: Call, held: Side, other: Side): Candidate {
+  const ofOther =
+    other.calls.find(({ shape }) => shape === stale.shape) ??
+    other.calls.find(({ kind, touches }) => kind === 'write' || touches.some((one) => isAmong(one, other.contested)));
+  const changeOf = ({ lane, request, calls }: Side, call: Call | undefined): readonly Change[] =>
+    call && calls.includes(call) ? [{ kind: 'serializable', lane, request, call, last: calls.at(-1)! }] : [];
+  return { name: 'serializable', changes: [...changeOf(held, stale), ...changeOf(other, ofOther)] };
+}

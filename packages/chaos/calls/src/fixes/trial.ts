@@ -1,0 +1,106 @@
+import type { TriedFix } from '@qflow/core';
+import type { Attempt, Rerun, RerunOptions } from '../cases/case.ts';
+import { EditRefused } from '../cases/data.ts';
+import { refusedCallOf } from '../cases/steps.ts';
+import type { Violation } from '../cases/violation.ts';
+import type { Occurrence } from '../findings/occurrence.ts';
+import { isFailure } from '../findings/policy.ts';
+import type { Instruments } from '../instruments/harness/instruments.ts';
+import { isSame } from '../instruments/trace/call.ts';
+import { type Candidate, type Change, repairOf } from './candidate.ts';
+
+type NewError = NonNullable<TriedFix['newErrors']>[number];
+
+export interface FailedCase {
+  readonly occurrence: Occurrence;
+  readonly rerun: Rerun;
+}
+
+export interface Success {
+  readonly changes: readonly Change[];
+  readonly newErrors: readonly NewError[];
+  /** Of its index, as the server spells them. */
+  readonly names?: { readonly table: string; readonly columns: readonly string[] } | undefined;
+}
+
+/**
+ * Applies one repair to the failed cases of one finding and one pair of requests. It works if three things hold:
+ *
+ * 1. Each of these cases passes. The loser of a race may get the error that an index or SERIALIZABLE gives by design.
+ * 2. A hold after each changed call shows no new failure. A new lock may deadlock with one that the other request takes first.
+ * 3. The runs without a race or a fault end as before.
+ */
+export class Trial {
+  readonly #instruments: Instruments;
+  readonly #candidate: Candidate;
+  readonly #cases: readonly [FailedCase, ...FailedCase[]];
+  readonly #newErrors = new Set<NewError>();
+  #names: Success['names'];
+
+  constructor(instruments: Instruments, candidate: Candidate, cases: readonly [FailedCase, ...FailedCase[]]) {
+    this.#instruments = instruments;
+    this.#candidate = candidate;
+    this.#cases = cases;
+  }
+
+  /** @param isOtherFinding whether a failure belongs to another finding, which the run has had without any repair */
+  async run(isOtherFinding: (occurrence: Occurrence) => boolean): Promise<Success | undefined> {
+    const [{ occurrence, rerun }] = this.#cases;
+    const prepare = this.#indexOf(this.#candidate);
+    await using _ = await this.#instruments.recorder.repair(repairOf(this.#candidate));
+    for (const one of this.#cases) if (!this.#passes(await one.rerun.attempt({ prepare }))) return undefined;
+    for (const hold of this.#furtherHolds()) {
+      const attempt = await rerun.attempt({ prepare, hold });
+      const isKnown = (violation: Violation) => isOtherFinding({ ...occurrence, violation, steps: attempt!.steps });
+      if (!this.#passes(attempt, isKnown)) return undefined;
+    }
+    if (!(await rerun.keepsReferences(prepare))) return undefined;
+    return { changes: this.#candidate.changes, newErrors: [...this.#newErrors], names: this.#names };
+  }
+
+  #furtherHolds() {
+    const [{ rerun }] = this.#cases;
+    return (rerun.lanes ?? []).flatMap((held) => {
+      const point = this.#candidate.changes.find(({ lane }) => lane === held)?.call;
+      const hasRun = this.#cases.some(
+        ({ rerun: { hold } }) => hold?.held === held && point && isSame(hold.point, point),
+      );
+      return point === undefined || hasRun ? [] : { held, point };
+    });
+  }
+
+  #passes(attempt: Attempt | null, isKnown = (_: Violation) => false): boolean {
+    if (attempt === null || attempt.isSkipped) return false;
+    return attempt.violations.filter(isFailure).every((violation) => {
+      const error = this.#newErrorOf(violation, attempt);
+      if (error !== undefined) this.#newErrors.add(error);
+      return error !== undefined || isKnown(violation);
+    });
+  }
+
+  #newErrorOf(violation: Violation, { steps }: Attempt): NewError | undefined {
+    if (violation.rule !== 'error-in-race') return undefined;
+    const { error, protocol } = refusedCallOf(steps, Number(violation.sender === 'B')) ?? {};
+    const has = (wanted: Change['kind']): boolean => this.#candidate.changes.some(({ kind }) => kind === wanted);
+    if (error === 'duplicate' && has('unique-index')) return 'duplicate';
+    // MySQL makes SERIALIZABLE from shared locks, so its conflicts are deadlocks.
+    const isConflict = error === (protocol === 'mysql' ? 'deadlock' : 'serialization');
+    return isConflict && has('serializable') ? 'serialization' : undefined;
+  }
+
+  /** The index lasts for one run, so that no rewind takes it for the application's own. */
+  #indexOf({ changes }: Candidate): RerunOptions['prepare'] {
+    const { call, columns } = changes.find(({ kind }) => kind === 'unique-index') ?? {};
+    if (call === undefined || columns === undefined) return undefined;
+    const [table = ''] = call.touches;
+    return async () => {
+      const index = await this.#cases[0].occurrence.subject?.addUniqueIndex?.(table, columns);
+      if (index === undefined) throw new EditRefused([{ table }]);
+      this.#names = index;
+      // A transaction that a request has left open keeps its table locked.
+      return {
+        [Symbol.asyncDispose]: () => index.drop().catch(() => this.#instruments.processes.whileAllAreDown(index.drop)),
+      };
+    };
+  }
+}

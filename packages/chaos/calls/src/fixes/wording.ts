@@ -1,0 +1,124 @@
+import { type DataLibrary, type FixChange, type Frame, groupsOf, type TriedFix } from '@qflow/core';
+import { uniq } from 'es-toolkit';
+import type { Call } from '../instruments/trace/call.ts';
+
+interface Terms {
+  readonly lock: string;
+  /** Where the read joins other tables, which the tried lock has left out. */
+  lockOf(table: string): string;
+  readonly transaction: string;
+  readonly serializable: string;
+  index(columns: readonly string[], table: string): string;
+}
+
+const quotedIn = (columns: readonly string[], quote = "'"): string =>
+  columns.map((one) => quote + one + quote).join(', ');
+
+const terms: Readonly<Record<DataLibrary, Terms>> = {
+  django: {
+    lock: 'select_for_update()',
+    lockOf: () => 'select_for_update(of=["self"])',
+    transaction: 'transaction.atomic()',
+    serializable: 'transaction.atomic(), and SET TRANSACTION ISOLATION LEVEL SERIALIZABLE as its first statement',
+    index: (columns, table) => `UniqueConstraint(fields=[${quotedIn(columns, '"')}], name="${table}_unique")`,
+  },
+  sqlalchemy: {
+    lock: 'with_for_update()',
+    lockOf: (table) => `with_for_update(of=<the model of ${table}>)`,
+    transaction: 'one session, which commits only at the end',
+    serializable: 'session.connection(execution_options={"isolation_level": "SERIALIZABLE"}) at its start',
+    index: (columns) => `UniqueConstraint(${quotedIn(columns, '"')})`,
+  },
+  prisma: {
+    lock: 'tx.$queryRaw`SELECT … FOR UPDATE` ahead of that read',
+    lockOf: () => terms.prisma.lock,
+    transaction: 'prisma.$transaction(async (tx) => …)',
+    serializable: "prisma.$transaction(async (tx) => …, { isolationLevel: 'Serializable' })",
+    index: (columns) => `@@unique([${columns.join(', ')}])`,
+  },
+  typeorm: {
+    lock: "lock: { mode: 'pessimistic_write' }",
+    lockOf: (table) => `lock: { mode: 'pessimistic_write', tables: ['${table}'] }`,
+    transaction: 'dataSource.transaction(async (manager) => …)',
+    serializable: "dataSource.transaction('SERIALIZABLE', async (manager) => …)",
+    index: (columns) => `@Unique([${quotedIn(columns)}])`,
+  },
+  sequelize: {
+    lock: '{ transaction, lock: true }',
+    lockOf: (table) => `{ transaction, lock: { level: 'UPDATE', of: <the model of ${table}> } }`,
+    transaction: 'sequelize.transaction(async (transaction) => …)',
+    serializable: "sequelize.transaction({ isolationLevel: 'SERIALIZABLE' }, async (transaction) => …)",
+    index: (columns) => `indexes: [{ unique: true, fields: [${quotedIn(columns)}] }]`,
+  },
+  drizzle: {
+    lock: ".for('update')",
+    lockOf: (table) => `.for('update', { of: ${table} })`,
+    transaction: 'db.transaction(async (tx) => …)',
+    serializable: "db.transaction(async (tx) => …, { isolationLevel: 'serializable' })",
+    index: (columns) => `unique().on(${columns.map((one) => `table.${one}`).join(', ')})`,
+  },
+  knex: {
+    lock: '.forUpdate()',
+    lockOf: (table) => `.forUpdate('${table}')`,
+    transaction: 'knex.transaction(async (trx) => …)',
+    serializable: "knex.transaction(async (trx) => …, { isolationLevel: 'serializable' })",
+    index: (columns) => `table.unique([${quotedIn(columns)}])`,
+  },
+  sql: {
+    lock: 'FOR UPDATE',
+    lockOf: (table) => `FOR UPDATE OF ${table}`,
+    transaction: 'BEGIN and COMMIT on one connection',
+    serializable: 'SET TRANSACTION ISOLATION LEVEL SERIALIZABLE',
+    index: (columns, table) => `ALTER TABLE ${table} ADD UNIQUE (${columns.join(', ')})`,
+  },
+};
+
+/** With the other libraries, a block around the calls takes the place of their commits. */
+export const hasExplicitCommits = (library: DataLibrary): boolean => library === 'sqlalchemy' || library === 'sql';
+
+export function codeOf(change: Pick<FixChange, 'kind' | 'library' | 'table' | 'columns'>, call: Call): string {
+  const { kind, library, table = '', columns = [] } = change;
+  const own = terms[library];
+  if (kind === 'unique-index') return own.index(columns, table);
+  if (kind !== 'lock') return own[kind];
+  const hasJoin = call.protocol === 'postgres' && call.touches.length > 1 && / join |…/.test(call.shape);
+  return hasJoin ? own.lockOf(table) : own.lock;
+}
+
+const ERRORS = {
+  duplicate: 'The loser of the race then gets the error of a duplicate key, which the code has to handle.',
+  serialization: 'The loser of the race then gets a serialization failure, so the code has to repeat its transaction.',
+};
+
+/** Such as `Lock the row of owners at boards.py:22, with FOR UPDATE.` */
+export function sentenceOfFix({ changes, newErrors = [] }: TriedFix): string {
+  const sentences = groupsOf(changes, ({ kind, code }) => `${kind} ${code}`).map(sentenceOfChanges);
+  return [...sentences, ...newErrors.map((error) => ERRORS[error])].join(' ');
+}
+
+const listed = (items: readonly string[]): string => new Intl.ListFormat('en').format(uniq(items));
+
+const placeOf = ({ file, line, function: name }: Frame): string | undefined =>
+  file === undefined ? name : line === undefined ? file : `${file}:${line}`;
+
+/** @param changes differ only in their places */
+function sentenceOfChanges(changes: readonly [FixChange, ...FixChange[]]): string {
+  const [{ kind, table, columns = [], code }] = changes;
+  if (kind === 'unique-index') return `Make ${listed(columns)} unique in ${table}, with ${code}.`;
+  if (kind === 'lock') {
+    const places = changes.map((one) => (placeOf(one) ? `at ${placeOf(one)}` : 'where the request first reads it'));
+    return `Lock the row of ${table} ${listed(places)}, with ${code}.`;
+  }
+  const commits = changes.flatMap((one) => one.commits ?? []).flatMap((one) => placeOf(one) ?? []);
+  const transaction = kind === 'serializable' ? 'one serializable transaction' : 'one transaction';
+  const removal = commits.length > 0 ? ` Remove the commit at ${listed(commits)}.` : '';
+  return `Make ${listed(changes.map(spanOf))} in ${transaction}, with ${code}.${removal}`;
+}
+
+function spanOf(change: FixChange): string {
+  const { until = {} } = change;
+  const [from, to] = [placeOf(change), placeOf(until)];
+  if (from === undefined || to === undefined) return 'these calls';
+  if (from === to) return `the calls at ${from}`;
+  return `the calls from ${from} to ${until.file === change.file ? `line ${until.line}` : to}`;
+}

@@ -1,0 +1,41 @@
+import type { Attempt, Rerun, RerunOptions } from '../../cases/case.ts';
+import type { Execution } from '../../instruments/harness/execution.ts';
+import { firstSampleOf, type Reference } from '../../instruments/harness/sampler.ts';
+import type { Context } from './context.ts';
+import { tentatively } from './tentatively.ts';
+
+/**
+ * @param references the runs without a race or a fault that the case is compared with
+ * @param attempt must take no further reference, since one under a repair would mislead later cases
+ */
+export function rerunOf(
+  context: Context,
+  references: readonly [Reference, ...Reference[]],
+  attempt: (options: RerunOptions) => Promise<Attempt | null>,
+): Rerun {
+  async function endsAsUsual(reference: Reference, execution: Execution): Promise<boolean> {
+    const { sampler } = context;
+    const { replies, facts } = await sampler.repeat(reference, execution);
+    const usual = sampler.effectOf(reference);
+    return (
+      firstSampleOf(reference).replies.every((reply, lane) => reply?.code === replies[lane]?.code) &&
+      sampler.graderFor({ after: 'race', outcomes: [usual] }).matches(usual, sampler.linesOf(facts))
+    );
+  }
+
+  async function keepsReference(reference: Reference, prepare: RerunOptions['prepare']): Promise<boolean> {
+    const execution = await context.sampler.begin(reference.scenario);
+    await using _ = await prepare?.();
+    return await endsAsUsual(reference, execution);
+  }
+
+  return {
+    scenario: references[0].scenario,
+    attempt: async (options) => (await tentatively(context, () => attempt(options), false)) ?? null,
+    async keepsReferences(prepare) {
+      for (const reference of references.filter(({ mirrors }) => mirrors === undefined))
+        if (!(await tentatively(context, () => keepsReference(reference, prepare), false))) return false;
+      return true;
+    },
+  };
+}
