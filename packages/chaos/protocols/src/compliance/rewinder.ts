@@ -120,6 +120,27 @@ export function rewinderCompliance({ protocol, database, execute, stories }: Sub
     expect(await changesAfter(free)).toEqual([false]);
   });
 
+  test('a unique index refuses duplicates until it is dropped, unless the rows refuse it', async () => {
+    await execute(`create table clubs (id int primary key); insert into clubs values (1);
+      create table fans (club int, name varchar(9), foreign key (club) references clubs (id));
+      insert into fans values (1, 'a'), (1, 'b')`);
+    const rewind = await checkpoint();
+    const own = await verifyOwnership(protocol, url(), { folders: [server.folder] });
+    const { refresh, addUniqueIndex, close } = await own.openRewinder(new Mirror());
+    onTestFinished(close);
+    await refresh();
+    const duplicate = () => execute(`insert into fans values (1, 'a')`);
+
+    expect([await addUniqueIndex!('fans', ['club']), await addUniqueIndex!('fans', ['age'])]).toEqual([[], []]);
+    const [index] = await addUniqueIndex!('FANS', ['club', 'NAME']);
+    expect(index).toMatchObject({ table: 'fans', columns: ['club', 'name'] });
+    await expect(duplicate()).rejects.toThrow(/duplicate/i);
+    await index!.drop();
+    await duplicate();
+    await rewind();
+    await expect(execute(`insert into fans values (2, 'c')`)).rejects.toThrow(/foreign key/i);
+  });
+
   test('a rewind gives up behind a lock, and leaves no transaction of its own', async () => {
     await execute('create table doors (id int primary key)');
     const rewind = await checkpoint();

@@ -5,6 +5,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { needs } from '../../../../../tests/support/needs.ts';
 import { calls, ended, lines, link, server, trap, unchanged, until, withServer } from '../compliance/link.ts';
 import { readerCompliance, sqlEdits } from '../compliance/reader.ts';
+import { repairCompliance } from '../compliance/repairs.ts';
 import { insert, ofSql, sqlCompliance } from '../compliance/sql.ts';
 import { tapCompliance } from '../compliance/tap.ts';
 import { MOST_ROWS } from '../state/mirror.ts';
@@ -39,7 +40,21 @@ describe('MariaDB', needs(existsSync(mariadbd), 'MariaDB: apt-get install mariad
     create function book(seat int) returns int begin insert into seats values (seat); return seat; end`,
     ['lock tables seats write', 'delete from seats', 'unlock tables', 'select row_count()', 'delete from seats'],
   );
+  repairCompliance(open, /deadlock/i);
   beforeAll(async () => void (await (await open(server.port)).db.query('create table notes (name text)')));
+
+  test('the transaction of a repair outlasts a caller that turns autocommit off and on, as Django does', async () => {
+    const [{ sql }, other] = [await open(link.port), await open(server.port)];
+    const count = async () => (await other.sql(`select * from notes where name = 'kept'`)).length;
+    await link.tap.repair!({ locks: [], transactions: [{ first: insert, last: { shape: insert, occurrence: 2 } }] });
+    const add = `insert into notes values ('kept')`;
+    for (const text of ['set autocommit = 0', add, 'commit', 'set autocommit = 1']) await sql(text);
+    expect(await count()).toBe(0);
+    await sql(add);
+    await link.tap.repair!(null);
+    await sql(add);
+    expect(await count()).toBe(3);
+  });
 
   test('its own client has transactions without BEGIN, which DDL commits', async () => {
     const script =

@@ -5,6 +5,7 @@ import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { needs } from '../../../../../tests/support/needs.ts';
 import { lines, link, server, trap, unchanged, withServer } from '../compliance/link.ts';
 import { readerCompliance, sqlEdits } from '../compliance/reader.ts';
+import { repairCompliance } from '../compliance/repairs.ts';
 import { ofSql, sqlCompliance } from '../compliance/sql.ts';
 import { tapCompliance } from '../compliance/tap.ts';
 import { MOST_ROWS } from '../state/mirror.ts';
@@ -32,7 +33,26 @@ describe('PostgreSQL', needs(existsSync(postgresProgram('initdb')), 'PostgreSQL:
     create function book(int) returns int language sql as 'insert into seats values ($1) returning n'`,
     ['vacuum seats', 'do $$ begin commit; end $$'],
   );
+  repairCompliance(open, /could not serialize/);
   beforeAll(async () => void (await (await open(server.port)).db.query('create table notes (name text)')));
+
+  test('a statement that was prepared before a repair locks only while that lasts', async () => {
+    const [{ db, add }, other] = [await open(link.port), await open(server.port)];
+    const read = { name: 'read', text: 'select name from notes where name = $1', values: ['kept'] };
+    async function locks(): Promise<boolean> {
+      await db.query('begin');
+      expect((await db.query(read)).rows).toEqual([{ name: 'kept' }]);
+      const free = await other.sql(`select from notes where name = 'kept' for update skip locked`);
+      await db.query('commit');
+      return free.length === 0;
+    }
+    await add('kept');
+    const before = await locks();
+    await link.tap.repair!({ locks: ['select name from notes where name = ?'], transactions: [] });
+    const during = await locks();
+    await link.tap.repair!(null);
+    expect([before, during, await locks()]).toEqual([false, true, false]);
+  });
 
   test('a BEGIN in the failed batch still runs, and its isolation level chooses the error', async () => {
     const { db } = await open(link.port);

@@ -1,0 +1,127 @@
+// The contract of repairs, for protocols with transactions.
+import type { Repair } from '@qflow/core';
+import { afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { calls, lines, link, read, server, trap, until, waiting } from './link.ts';
+import type { SqlClient } from './sql.ts';
+
+const READ = 'select cents from purses where id = 1';
+const SHAPE = 'select cents from purses where id = ?';
+const PAY = 'update purses set cents = ? where id = 1';
+const NOTE = 'insert into receipts values (?)';
+const FROM_READ = { first: SHAPE, last: { shape: NOTE, occurrence: 1 } };
+
+/** @param conflict the error that SERIALIZABLE gives the loser */
+export function repairCompliance(open: (port: number) => Promise<SqlClient>, conflict: RegExp) {
+  describe('under a repair', () => {
+    let direct: SqlClient;
+    const repair = (parts: Partial<Repair>) => link.tap.repair!({ locks: [], transactions: [], ...parts });
+    const receipts = async () => (await direct.sql('select * from receipts')).length;
+    const isLocked = () =>
+      direct.sql(`${READ} for update nowait`).then(
+        () => false,
+        () => true,
+      );
+    beforeAll(async () => {
+      direct = await open(server.port);
+      await direct.sql('create table purses (id int primary key, cents int check (cents >= 0))');
+      await direct.sql('create table receipts (cents int)');
+    });
+    beforeEach(async () => {
+      for (const text of ['delete from purses', 'delete from receipts', 'insert into purses values (1, 100)'])
+        await direct.sql(text);
+    });
+    afterEach(() => link.tap.repair!(null));
+
+    test('a read locks its row, also in an outer join, and no longer after the repair', async () => {
+      const { sql } = await open(link.port);
+      const joined = 'select p.cents from purses p left join receipts r on r.cents = p.cents';
+      await sql('select 1');
+      await repair({ locks: [joined] });
+      await sql('begin');
+      expect([await sql(`${joined}; `), await isLocked()]).toEqual([[{ cents: 100 }], true]);
+      await sql('commit');
+      await link.tap.repair!(null);
+      await sql('begin');
+      await sql(joined);
+      expect(await isLocked()).toBe(false);
+      await sql('commit');
+    });
+
+    test('one transaction spans a commit of the caller, and the calls are told as they were sent', async () => {
+      async function pay({ sql }: SqlClient, beforeLast = async () => {}) {
+        for (const text of [READ, 'begin']) await sql(text);
+        await sql(PAY, [40]);
+        await sql('commit');
+        await beforeLast();
+        await sql(NOTE, [60]);
+        await link.tap.endTransactions!('rollback');
+      }
+      await pay(await open(link.port));
+      const usual = await lines();
+      await direct.sql('update purses set cents = 100');
+      await repair({ locks: [SHAPE], transactions: [FROM_READ] });
+      await pay(await open(link.port), async () => {
+        expect([await isLocked(), await direct.sql(READ)]).toEqual([true, [{ cents: 100 }]]);
+      });
+
+      expect([await direct.sql(READ), await receipts(), await isLocked()]).toEqual([[{ cents: 40 }], 2, false]);
+      expect([await lines(), (await read()).inTransaction]).toEqual([[...usual, ...usual], []]);
+    });
+
+    test.each([
+      ['an error of the server', (sql: SqlClient['sql']) => sql(PAY, [-1])],
+      ['an injected error', (sql: SqlClient['sql']) => trap('error', NOTE).then(() => sql(NOTE, [1]))],
+    ])('%s takes the earlier writes back, and the connection goes on', async (_, fail) => {
+      const { sql } = await open(link.port);
+      await repair({ transactions: [FROM_READ] });
+      await sql(READ);
+      await sql(PAY, [40]);
+      await expect(fail(sql)).rejects.toThrow();
+      await sql(NOTE, [0]);
+      expect([await direct.sql(READ), await receipts()]).toEqual([[{ cents: 100 }], 1]);
+    });
+
+    test.each([
+      ['commit', 40],
+      ['rollback', 100],
+    ] as const)('a request that returns before its last write ends with a %s', async (how, cents) => {
+      const { sql } = await open(link.port);
+      await repair({ locks: [SHAPE], transactions: [FROM_READ] });
+      await sql(READ);
+      await sql(PAY, [40]);
+      await link.tap.endTransactions!(how);
+      expect([await direct.sql(READ), await isLocked()]).toEqual([[{ cents }], false]);
+    });
+
+    test('a held commit keeps its transaction, whichever request ends meanwhile', async () => {
+      const { sql } = await open(link.port);
+      await repair({ transactions: [FROM_READ] });
+      await trap('hold-commit', NOTE);
+      await sql(READ);
+      const noting = sql('insert into receipts values (1)');
+      await waiting();
+      await link.tap.endTransactions!('rollback');
+      expect(await receipts()).toBe(0);
+      await link.tap.release('deliver');
+      await noting;
+      await link.tap.endTransactions!('rollback');
+      expect(await receipts()).toBe(1);
+    });
+
+    test.each([
+      ['the caller', ['begin'], []],
+      ['the proxy', [], [{ first: SHAPE }]],
+    ])('SERIALIZABLE refuses one of two lost updates in transactions of %s', async (_, start, transactions) => {
+      const clients = [await open(link.port), await open(link.port)];
+      await repair({ isSerializable: true, transactions });
+      for (const { sql } of clients) for (const text of [...start, READ]) await sql(text);
+      const ends = Promise.allSettled(
+        clients.map(({ sql }, lane) => sql(PAY, [lane]).finally(() => start.length > 0 && sql('commit'))),
+      );
+      await until(async () => (await calls()).some(({ kind, outcome }) => kind === 'write' && outcome === 'ok'));
+      await link.tap.endTransactions!('commit');
+      const errors = (await ends).flatMap((end) => (end.status === 'rejected' ? String(end.reason) : []));
+      expect(errors).toEqual([expect.stringMatching(conflict)]);
+    });
+  });
+}
