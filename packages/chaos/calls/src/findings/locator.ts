@@ -20,7 +20,11 @@ const COMPARED_CALLS = 3;
 
 type Context = Pick<Instruments, 'run' | 'application' | 'waits' | 'sandbox'>;
 
-export type Site = Frame & { readonly library: DataLibrary };
+export interface Site {
+  /** The project's frames, the innermost first. */
+  readonly frames: readonly Frame[];
+  readonly library: DataLibrary;
+}
 
 /** The stack of a failed call. */
 interface Probed {
@@ -95,8 +99,9 @@ export class Locator {
 
   /** The line that sends a call of a request, and the library in whose terms that line is written. */
   async siteOf(request: CaseRequest, call: Call): Promise<Site> {
-    const [frame] = await this.#framesOfCall(request, call);
-    return { ...frame, library: frame ? await this.#libraryAt(frame, request, call) : 'sql' };
+    const frames = await this.#framesOfCall(request, call);
+    const [frame] = frames;
+    return { frames, library: frame ? await this.#libraryAt(frame, request, call) : 'sql' };
   }
 
   /** The line that leads to the failed call of a test's request, or to all its damage, in a branch that only tests take. */

@@ -13,11 +13,12 @@ import { idOf } from '../findings/identity.ts';
 import type { Occurrence } from '../findings/occurrence.ts';
 import type { Instruments } from '../instruments/harness/instruments.ts';
 import { isSame } from '../instruments/trace/call.ts';
-import { type Candidate, type Change, callsBetween } from './candidate.ts';
+import type { Candidate } from './candidate.ts';
 import { candidatesOfFault } from './fault-candidates.ts';
+import { located } from './places.ts';
 import { candidatesOfRace } from './race-candidates.ts';
 import { type FailedCase, type Success, Trial } from './trial.ts';
-import { codeOf, hasExplicitCommits, sentenceOfFix } from './wording.ts';
+import { sentenceOfFix } from './wording.ts';
 
 /** By the id of a finding: the repair that has worked on all its cases so far, or null. */
 export type Fixes = Map<string, { readonly name: string; readonly fix: TriedFix } | null>;
@@ -105,35 +106,10 @@ export class Fixer {
     const fixes: TriedFix[] = [];
     for (const { changes, newErrors, names } of successes) {
       const located: FixChange[] = [];
-      for (const change of changes) located.push(await this.#located(change, names));
+      for (const change of changes) located.push(await located(change, names, this.#findings));
       fixes.push({ changes: located, newErrors: [...newErrors] });
     }
     return joined(fixes);
-  }
-
-  async #located(change: Change, names: Success['names']): Promise<FixChange> {
-    const { kind, request, call, last } = change;
-    const { library, ...frame } = await this.#findings.siteOf(request, call);
-    if (kind === 'unique-index' && names !== undefined) {
-      const index = { kind, library, table: names.table, columns: [...names.columns] };
-      return { ...frame, ...index, code: codeOf(index, call) };
-    }
-    if (last === undefined) {
-      const lock = { kind, library, table: call.touches[0] ?? '' };
-      return { ...frame, ...lock, call: call.shape, code: codeOf(lock, call) };
-    }
-    const frameOf = (one: typeof call) => this.#findings.siteOf(request, one).then(({ library: _, ...rest }) => rest);
-    const commits = [];
-    for (const one of hasExplicitCommits(library) ? callsBetween(request, call, last) : [])
-      if (one.kind === 'commit' && one.to === call.to) commits.push(await frameOf(one));
-    return {
-      ...frame,
-      kind,
-      library,
-      until: await frameOf(last),
-      ...(commits.length > 0 && { commits: uniqBy(commits, (one) => JSON.stringify(one)) }),
-      code: codeOf({ kind, library }, call),
-    };
   }
 
   /** Another worker may have tried other cases of the finding meanwhile. */

@@ -10,7 +10,6 @@
 import { uniq, uniqBy } from 'es-toolkit';
 import type { CaseRequest, Rerun } from '../cases/case.ts';
 import type { Occurrence } from '../findings/occurrence.ts';
-import { wrongRowsIn } from '../findings/wrong-rows.ts';
 import type { ForeignKey } from '../instruments/state/stores.ts';
 import { type Call, hasData, isAmong, isSame, isSameTable, plainTable } from '../instruments/trace/call.ts';
 import { areInOneTransaction, type Candidate, type Change, isSql } from './candidate.ts';
@@ -36,8 +35,8 @@ export function candidatesOfRace(
   const checks = checksBefore(occurrence, hold).filter(isSql);
   const stale = checks.find((call) => occurrence.staleRead && isSame(call, occurrence.staleRead.call)) ?? checks.at(-1);
   if (stale === undefined) return [];
-  const held = sideOf(occurrence, hold.held, hold.point.isOfJob);
-  const other = sideOf(occurrence, hold.held === 0 ? 1 : 0, false);
+  const held = sideOf(occurrence, hold.held, stale, hold.point.isOfJob);
+  const other = sideOf(occurrence, hold.held === 0 ? 1 : 0, stale, false);
   const locks = readsToLock(held, stale, foreignKeys).map((read) => lockOf(read, held, other));
   // One error in place of another is no fix.
   const withErrors =
@@ -45,16 +44,16 @@ export function candidatesOfRace(
   return [...locks, ...withErrors].filter(({ changes }) => changes.length > 0);
 }
 
-function sideOf(occurrence: Occurrence, lane: 0 | 1, isOfJob: boolean): Side {
-  const request = occurrence.requests![lane]!;
-  const contested = occurrence.requests![1 - lane]!.calls.flatMap(({ writes }) => writes);
+/** A transaction should be short. So it ends with the last write that can make the stale read wrong, if the request has one. */
+function sideOf({ requests = [] }: Occurrence, lane: 0 | 1, stale: Call, isOfJob: boolean): Side {
+  const request = requests[lane]!;
+  const contested = requests[1 - lane]!.calls.flatMap(({ writes }) => writes);
   const all = request.calls.filter((call) => isSql(call) && call.isOfJob === isOfJob && isStatement(call));
-  const checked = all.flatMap(({ kind, touches }) => (kind === 'read' ? touches : []));
-  const damaged = wrongRowsIn(occurrence).map(({ table }) => table);
-  const matters = (table: string): boolean =>
-    damaged.length === 0 || isAmong(table, damaged) || (isAmong(table, checked) && isAmong(table, contested));
+  const writes = all.slice(all.indexOf(stale) + 1).filter(({ kind }) => kind === 'write');
   const last =
-    all.findLast(({ writes }) => writes.some(matters)) ?? all.findLast(({ kind }) => kind === 'write') ?? all.at(-1);
+    writes.findLast((call) => call.writes.some((table) => isAmong(table, stale.touches))) ??
+    writes.at(-1) ??
+    all.at(-1);
   return { lane, request, contested, calls: all.slice(0, all.indexOf(last!) + 1) };
 }
 
@@ -68,20 +67,29 @@ const isLocked = ({ shape }: Call): boolean => / for (no key )?update\b/.test(sh
 
 const tableOf = ({ touches: [table = ''] }: Call): string => table;
 
+/** The columns that a read compares with values. */
+const askedBy = ({ shape }: Call): readonly string[] =>
+  [...shape.matchAll(/(\w+) (?:= |in \()\?|\?(?:::\w+)? = (?:\w+\.)*(\w+)/g)].map(([, left, right]) => left ?? right!);
+
 /** The nearest to the stale read first. */
 function readsToLock({ calls, contested }: Side, stale: Call, foreignKeys: readonly ForeignKey[]): readonly Call[] {
   const own = stale.touches.filter((table) => isAmong(table, contested));
-  const conditions = stale.shape.replace(/^.*? from /, '').split(/\W+/);
-  // A long shape has lost its conditions.
-  const isAsked = (column: string): boolean => stale.shape.includes('…') || conditions.includes(column.toLowerCase());
+  const asked = askedBy(stale);
+  // A read may also begin at the parent, and join its children.
   const parents = foreignKeys.flatMap(({ table, column, target }) =>
-    isAmong(table, own) && isAsked(column) ? target : [],
+    isAmong(table, own) && (asked.includes(column.toLowerCase()) || isSameTable(target, tableOf(stale))) ? target : [],
   );
+  // Of a list, a narrower read has only some rows.
+  const coversStale = (read: Call): boolean =>
+    asked.includes('id') || askedBy(read).every((one) => asked.includes(one));
   const earlier = calls
     .slice(0, calls.indexOf(stale) + 1)
     .filter(isLockable)
     .toReversed();
-  const reads = [own, parents].flatMap((tables) => earlier.filter((call) => isAmong(tableOf(call), tables)));
+  const reads = [
+    ...earlier.filter((call) => isAmong(tableOf(call), own) && coversStale(call)),
+    ...earlier.filter((call) => isAmong(tableOf(call), parents)),
+  ];
   return uniqBy(reads, ({ shape }) => shape).slice(0, MOST_LOCKS);
 }
 

@@ -51,9 +51,9 @@ export async function withStaleRead(occurrence: Occurrence, rerun: Rerun): Promi
   return { ...occurrence, staleRead };
 }
 
-/** The read at which a request stops when it runs second. A later check may keep a hold there from showing the race. */
-function stoppingReadOf({ callsAsSecond }: Occurrence, lane: number): Call | undefined {
-  const calls = callsAsSecond?.[lane] ?? [];
+/** Of an error: the read that stops a request when it runs second. A later check may keep a hold there from showing that error. */
+function stoppingReadOf({ violation, callsAsSecond }: Occurrence, lane: number): Call | undefined {
+  const calls = violation.rule === 'error-in-race' ? (callsAsSecond?.[lane] ?? []) : [];
   return calls.some(({ kind }) => kind === 'write') ? undefined : calls.findLast(({ kind }) => kind === 'read');
 }
 
