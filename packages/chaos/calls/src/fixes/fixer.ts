@@ -105,9 +105,9 @@ export class Fixer {
   async #fixOf(successes: readonly Success[]): Promise<TriedFix> {
     const fixes: TriedFix[] = [];
     for (const { changes, newErrors, names } of successes) {
-      const located: FixChange[] = [];
-      for (const change of changes) located.push(await located(change, names, this.#findings));
-      fixes.push({ changes: located, newErrors: [...newErrors] });
+      const own: FixChange[] = [];
+      for (const change of changes) own.push(await located(change, names, this.#findings));
+      fixes.push({ changes: own, newErrors: [...newErrors] });
     }
     return joined(fixes);
   }

@@ -12,7 +12,7 @@ import type { CaseRequest, Rerun } from '../cases/case.ts';
 import type { Occurrence } from '../findings/occurrence.ts';
 import type { ForeignKey } from '../instruments/state/stores.ts';
 import { type Call, hasData, isAmong, isSame, isSameTable, plainTable } from '../instruments/trace/call.ts';
-import { areInOneTransaction, type Candidate, type Change, isSql } from './candidate.ts';
+import { areInOneTransaction, type Candidate, type Change, callsBetween, isSql } from './candidate.ts';
 import { checksBefore } from './stale-read.ts';
 
 const MOST_LOCKS = 4;
@@ -37,7 +37,9 @@ export function candidatesOfRace(
   if (stale === undefined) return [];
   const held = sideOf(occurrence, hold.held, stale, hold.point.isOfJob);
   const other = sideOf(occurrence, hold.held === 0 ? 1 : 0, stale, false);
-  const locks = readsToLock(held, stale, foreignKeys).map((read) => lockOf(read, held, other));
+  const locks = readsToLock(held, stale, foreignKeys)
+    .filter((read) => !wouldBlockItself(read, held))
+    .map((read) => lockOf(read, held, other));
   // One error in place of another is no fix.
   const withErrors =
     occurrence.violation.rule === 'error-in-race' ? [] : [indexOf(stale, held), serializableOf(stale, held, other)];
@@ -91,6 +93,13 @@ function readsToLock({ calls, contested }: Side, stale: Call, foreignKeys: reado
     ...earlier.filter((call) => isAmong(tableOf(call), parents)),
   ];
   return uniqBy(reads, ({ shape }) => shape).slice(0, MOST_LOCKS);
+}
+
+/** The transaction of the read is still open when the request writes on another connection. */
+function wouldBlockItself(read: Call, { request, calls }: Side): boolean {
+  const last = calls.at(-1)!;
+  const own = callsBetween(request, read, last).filter(({ connection }) => connection === read.connection);
+  return last.connection !== read.connection && own.every(({ isInTransaction }) => isInTransaction);
 }
 
 /** The other request locks the same row, if it reads that before its writes. */

@@ -44,10 +44,13 @@ export class Trial {
   }
 
   /** @param isOtherFinding whether a failure belongs to another finding, which the run has had without any repair */
-  async run(isOtherFinding: (occurrence: Occurrence) => boolean): Promise<Success | undefined> {
+  run(isOtherFinding: (occurrence: Occurrence) => boolean): Promise<Success | undefined> {
+    return this.#instruments.recorder.underRepair(repairOf(this.#candidate), () => this.#runAll(isOtherFinding));
+  }
+
+  async #runAll(isOtherFinding: (occurrence: Occurrence) => boolean): Promise<Success | undefined> {
     const [{ occurrence, rerun }] = this.#cases;
     const prepare = this.#indexOf(this.#candidate);
-    await using _ = await this.#instruments.recorder.repair(repairOf(this.#candidate));
     for (const one of this.#cases) if (!this.#passes(await one.rerun.attempt({ prepare }))) return undefined;
     for (const hold of this.#furtherHolds()) {
       const attempt = await rerun.attempt({ prepare, hold });

@@ -150,8 +150,11 @@ export interface CallTap {
   release(response: 'deliver' | 'lose'): Promise<void>;
   /** True: the held call stays held through later traps, and readings leave its connection out. False: all such calls go on. */
   park?(isParked: boolean): Promise<void>;
-  /** Replaces the last repair. Null removes it, and rolls back the transactions that it has kept open. */
-  repair?(repair: Repair | null): Promise<void>;
+  /**
+   * Replaces the last repair, and rolls back the transactions that this has kept open. Resolves with whether it was still in force:
+   * a repair under which a request waits for its own lock ends by itself.
+   */
+  repair?(repair: Repair | null): Promise<boolean>;
   /** After a response: ends the transactions that a repair keeps open, unless their connection is in a call or held. */
   endTransactions?(how: 'commit' | 'rollback'): Promise<void>;
   /** Resets the connections of these callers, and each new one, until the next list leaves them out. */

@@ -52,7 +52,7 @@ export function jointTap(taps: readonly CallerTap[]): CallTap {
     },
     release: (response) => onAll((tap) => tap.release(response)),
     park: (isParked) => onAll(async (tap) => tap.park?.(isParked)),
-    repair: (repair) => onAll(async (tap) => tap.repair?.(repair)),
+    repair: async (repair) => (await Promise.all(taps.map(async (tap) => tap.repair?.(repair)))).every(Boolean),
     endTransactions: (how) => onAll(async (tap) => tap.endTransactions?.(how)),
     disconnect: (callers, options) => onAll((tap) => tap.disconnect(callers, options)),
   };

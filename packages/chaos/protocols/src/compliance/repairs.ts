@@ -1,7 +1,7 @@
 // The contract of repairs, for protocols with transactions.
 import type { Repair } from '@qflow/core';
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { calls, lines, link, read, server, trap, until, waiting } from './link.ts';
+import { ended, lines, link, read, server, trap, trapped, until, waiting } from './link.ts';
 import type { SqlClient } from './sql.ts';
 
 const READ = 'select cents from purses where id = 1';
@@ -30,7 +30,7 @@ export function repairCompliance(open: (port: number) => Promise<SqlClient>, con
       for (const text of ['delete from purses', 'delete from receipts', 'insert into purses values (1, 100)'])
         await direct.sql(text);
     });
-    afterEach(() => link.tap.repair!(null));
+    afterEach(async () => void (await link.tap.repair!(null)));
 
     test('a read locks its row, also in an outer join, and no longer after the repair', async () => {
       const { sql } = await open(link.port);
@@ -93,6 +93,36 @@ export function repairCompliance(open: (port: number) => Promise<SqlClient>, con
       expect([await direct.sql(READ), await isLocked()]).toEqual([[{ cents }], false]);
     });
 
+    test('a request keeps its transaction on any connection of a pool, and the one that runs during its hold waits', async () => {
+      const [one, two, three] = [await open(link.port), await open(link.port), await open(link.port)];
+      const pay = (cents: number) => `update purses set cents = ${cents} where id = 1`;
+      await repair({ locks: [SHAPE], transactions: [FROM_READ] });
+      await one.sql(READ);
+      await trap('hold', 'update purses set cents = ? where id = ?');
+      const paying = two.sql(pay(40));
+      await trapped();
+      const reading = three.sql(READ);
+      await until(async () => (await read()).open.some(({ shape }) => shape === SHAPE));
+      await link.tap.release('deliver');
+      await paying;
+      expect(await direct.sql(READ)).toEqual([{ cents: 100 }]);
+      await one.sql('insert into receipts values (60)');
+      expect(await reading).toEqual([{ cents: 40 }]);
+      await link.tap.endTransactions!('commit');
+      expect([await link.tap.repair!(null), await isLocked()]).toEqual([true, false]);
+      for (const { sql } of [one, two, three]) expect(await sql(READ)).toEqual([{ cents: 40 }]);
+    });
+
+    test('a repair ends by itself where a request waits for its own lock', async () => {
+      const [one, two] = [await open(link.port), await open(link.port)];
+      await two.sql('begin');
+      await repair({ locks: [SHAPE], transactions: [FROM_READ] });
+      await one.sql(READ);
+      await two.sql(PAY, [40]);
+      await two.sql('commit');
+      expect(await link.tap.repair!(null)).toBe(false);
+    });
+
     test('a held commit keeps its transaction, whichever request ends meanwhile', async () => {
       const { sql } = await open(link.port);
       await repair({ transactions: [FROM_READ] });
@@ -112,14 +142,19 @@ export function repairCompliance(open: (port: number) => Promise<SqlClient>, con
       ['the caller', ['begin'], []],
       ['the proxy', [], [{ first: SHAPE }]],
     ])('SERIALIZABLE refuses one of two lost updates in transactions of %s', async (_, start, transactions) => {
-      const clients = [await open(link.port), await open(link.port)];
+      async function pay({ sql }: SqlClient, cents: number): Promise<void> {
+        for (const text of [...start, READ]) await sql(text);
+        await sql(PAY, [cents]).finally(() => start.length > 0 && sql('commit'));
+        await link.tap.endTransactions!('commit');
+      }
+      const [one, other] = [await open(link.port), await open(link.port)];
       await repair({ isSerializable: true, transactions });
-      for (const { sql } of clients) for (const text of [...start, READ]) await sql(text);
-      const ends = Promise.allSettled(
-        clients.map(({ sql }, lane) => sql(PAY, [lane]).finally(() => start.length > 0 && sql('commit'))),
-      );
-      await until(async () => (await calls()).some(({ kind, outcome }) => kind === 'write' && outcome === 'ok'));
-      await link.tap.endTransactions!('commit');
+      await trap('hold', SHAPE);
+      const first = pay(one, 1);
+      await trapped();
+      const ends = Promise.allSettled([first, pay(other, 2)]);
+      await until(() => read().then(({ open }) => [...open, ...ended].some(({ kind }) => kind === 'write')));
+      await link.tap.release('deliver');
       const errors = (await ends).flatMap((end) => (end.status === 'rejected' ? String(end.reason) : []));
       expect(errors).toEqual([expect.stringMatching(conflict)]);
     });

@@ -171,8 +171,8 @@ export function decoder(session: Session): Decoder {
   function finish({ command, statements, call, failure }: Pending, response: Response): void {
     status = response.status ?? status;
     const error = causes[response.errorCode ?? 0];
-    const repairer = tap?.repairer instanceof MysqlRepairer ? tap.repairer : undefined;
-    if (error === 'deadlock' || repairer?.session.hidesTransaction) status &= ~statusFlags.inTransaction;
+    const repairer = tap?.server.repairer instanceof MysqlRepairer ? tap.server.repairer : undefined;
+    if (error === 'deadlock' || repairer?.hidesTransaction) status &= ~statusFlags.inTransaction;
     if (command.prepared && response.prepared) commands.confirm(command.prepared, response.prepared);
     const isInTransaction = (status & statusFlags.inTransaction) !== 0;
     const hasFailed = failure !== undefined || response.errorCode !== undefined;

@@ -22,7 +22,7 @@ interface Known {
  * Each statement of the proxy gets one packet as its response.
  */
 export class MysqlRepairer implements Repairer {
-  readonly session: RepairedSession;
+  readonly #session: RepairedSession;
   readonly #connection: RepairedConnection;
   readonly #known: Known;
   readonly #requests = packets();
@@ -30,9 +30,13 @@ export class MysqlRepairer implements Repairer {
   #hiddenPackets = 0;
 
   constructor(connection: RepairedConnection, known: Known) {
-    this.session = new RepairedSession(connection, known.dialect, known.isAutocommitOff);
+    this.#session = new RepairedSession(connection, known.dialect, known.isAutocommitOff);
     this.#connection = connection;
     this.#known = known;
+  }
+
+  get hidesTransaction(): boolean {
+    return this.#session.hidesTransaction;
   }
 
   get isWaiting(): boolean {
@@ -55,12 +59,12 @@ export class MysqlRepairer implements Repairer {
   }
 
   endTransaction(how: 'commit' | 'rollback'): void {
-    this.#sendOwn(this.session.end(how));
+    this.#sendOwn(this.#session.end(how));
   }
 
   /** The decoder has read the responses to all commands of the caller. */
   afterResponse(hasFailed: boolean): void {
-    this.#sendOwn(this.session.afterResponse(hasFailed));
+    this.#sendOwn(this.#session.afterResponse(hasFailed));
   }
 
   #request(packet: Buffer): readonly Buffer[] {
@@ -68,15 +72,15 @@ export class MysqlRepairer implements Repairer {
     const startsCommand = packet[3] === 0 && body.length < MAX_PAYLOAD;
     if (!startsCommand) return [packet];
     // A caller that closes its connection after each request has not failed.
-    if (packet[4] === codes.quit) return [...this.#own(this.session.end('commit')), packet];
+    if (packet[4] === codes.quit) return [...this.#own(this.#session.end('commit')), packet];
     if (packet[4] === codes.query) {
       const text = queryText(body, this.#known.capabilities);
-      const { own, sql } = this.session.send(text);
+      const { own, sql } = this.#session.send(text);
       return [...this.#own(own), encode(body.slice(0, body.length - text.length) + sql)];
     }
     const own = this.#known.executedBy(body).flatMap((statement) => {
-      const before = this.session.before(statement);
-      this.session.follow(statement);
+      const before = this.#session.before(statement);
+      this.#session.follow(statement);
       return before;
     });
     return [...this.#own(own), packet];

@@ -175,6 +175,7 @@ export class Batches {
   #read(batch: Batch, type: string, body: string): void {
     const [one = '', two = ''] = 'QPBEC'.includes(type) ? body.split('\0', 2) : [];
     if (type === 'P') remember(this.#prepared, one, { parse: body, sql: clipped(two), statements: this.#parse(two) });
+    if (type === 'P' && one !== '' && this.#session.tap) this.#session.tap.hasPrepared = true;
     if (type === 'C') (one.startsWith('S') ? this.#prepared : this.#portals).delete(one.slice(1));
     if (type === 'E') this.#add(batch, this.#portals.get(one) ?? this.#parse('fetch'), one.length + 10);
     if (type === 'F') this.#add(batch, this.#parse('select fastpath()'), Number.POSITIVE_INFINITY);

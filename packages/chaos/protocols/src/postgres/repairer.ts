@@ -39,12 +39,16 @@ export class PostgresRepairer implements Repairer {
     this.#earlierParseOf = earlierParseOf;
   }
 
+  get hidesTransaction(): boolean {
+    return this.#session.hidesTransaction;
+  }
+
   get isWaiting(): boolean {
     return this.#exchanges.some(({ hides }) => hides !== 'nothing');
   }
 
   get isIdle(): boolean {
-    return !this.isWaiting && this.#requests.isEmpty && this.#responses.isEmpty;
+    return !this.isWaiting && !this.#isInBatch && this.#requests.isEmpty && this.#responses.isEmpty;
   }
 
   requests(bytes: Buffer): Buffer {

@@ -1,12 +1,11 @@
-import type { DirectedLink, Repair, TapReading, TracedCall, Trap } from '@qflow/core';
+import type { DirectedLink, TapReading, TracedCall, Trap } from '@qflow/core';
 
 /** The most calls in one list of a reading, and the most characters of the ended ones. */
 export const MAX_CALLS = 20_000;
 const MAX_CHARACTERS = 16 * 1024 * 1024;
 
-/** The state that all tapped connections share: the ended calls, the trap, and the repair. */
+/** The state that all tapped connections share: the ended calls, and the trap. */
 export class Recorder {
-  repair: Repair | undefined;
   readonly #ended: TracedCall[] = [];
   #calls = 0;
   #characters = 0;

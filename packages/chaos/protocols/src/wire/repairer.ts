@@ -11,6 +11,8 @@ export interface Repairer {
   responses(bytes: Buffer): Buffer;
   /** Ends a transaction that it has begun, unless a call is under way. */
   endTransaction(how: 'commit' | 'rollback'): void;
+  /** The server has an open transaction that the caller does not know of. */
+  readonly hidesTransaction: boolean;
   /** The server has yet to respond to one of its own statements. */
   readonly isWaiting: boolean;
   /** It keeps no part of a message, so the connection can go on without it. */

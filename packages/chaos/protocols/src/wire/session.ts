@@ -131,19 +131,20 @@ export class Session {
       if (backlog.isFull) this.wire.reset();
       tap?.sendRequests();
     };
-    if (tap) tap.onRelease = resume;
+    const onResponse = (bytes: Buffer): void => {
+      parseResponses(bytes);
+      resume();
+      this.respond(tap?.takeResponses() ?? bytes, this.#completed.splice(0));
+    };
+    if (tap) Object.assign(tap, { onRelease: resume, onResponse });
     return {
       fromCaller: (bytes) => {
-        tap?.updateRepairer();
+        tap?.beforeRequest?.();
         backlog.add(bytes);
         resume();
         if (!tap) this.wire.toDependency(bytes);
       },
-      fromDependency: (bytes) => {
-        parseResponses(tap?.repairer?.responses(bytes) ?? bytes);
-        resume();
-        this.respond(tap?.takeResponses() ?? bytes, this.#completed.splice(0));
-      },
+      fromDependency: tap ? (bytes) => tap.fromServer(bytes) : onResponse,
     };
   }
 }

@@ -1,11 +1,8 @@
-import { setTimeout } from 'node:timers/promises';
-import type { DirectedLink, DisconnectOptions, Repair, TapReading, Trap } from '@qflow/core';
+import type { DirectedLink, DisconnectOptions, TapReading, Trap } from '@qflow/core';
 import { MAX_CALLS, Recorder } from './recorder.ts';
+import { Repairs } from './repairs.ts';
 import { TappedConnection } from './tapped-connection.ts';
 import type { Wire } from './wire.ts';
-
-/** For a server to respond to the COMMIT of a repair. */
-const END_WITHIN_MS = 2_000;
 
 /** Adds a new connection of one link to the tap. */
 export type LinkTap = (wire: Wire) => TappedConnection;
@@ -13,6 +10,7 @@ export type LinkTap = (wire: Wire) => TappedConnection;
 /** The proxies' side of `CallTap`, for all links of one process. Times are on the machine's monotonic clock. */
 export class Tap {
   readonly #connections = new Set<TappedConnection>();
+  readonly repairs = new Repairs(this.#connections);
   readonly #parked = new Set<TappedConnection>();
   readonly #recorder: Recorder;
   #opened = 0;
@@ -28,6 +26,7 @@ export class Tap {
       const connection: TappedConnection = new TappedConnection(this.#recorder, link, ++this.#opened, wire, () =>
         this.#connections.delete(connection),
       );
+      connection.beforeRequest = () => this.repairs.beforeRequest(connection);
       this.#connections.add(connection);
       if (!this.#isDown(link)) return connection;
       this.#refused += 1;
@@ -64,20 +63,6 @@ export class Tap {
   park(isParked: boolean): void {
     if (isParked) for (const connection of this.#unparked.filter(({ isHeld }) => isHeld)) this.#parked.add(connection);
     else for (const connection of this.#parked) if (this.#parked.delete(connection)) connection.release('deliver');
-  }
-
-  async repair(repair: Repair | null): Promise<void> {
-    await this.endTransactions('rollback');
-    this.#recorder.repair = repair ?? undefined;
-  }
-
-  /** Resolves once the servers have ended them, so that a reading of the stores shows their writes. */
-  async endTransactions(how: 'commit' | 'rollback'): Promise<void> {
-    const connections = [...this.#connections];
-    for (const { repairer, isHeld, open } of connections)
-      if (!isHeld && open.length === 0) repairer?.endTransaction(how);
-    const isWaiting = () => connections.some(({ repairer, hasEnded }) => repairer?.isWaiting && !hasEnded);
-    for (let waitedMs = 0; waitedMs < END_WITHIN_MS && isWaiting(); waitedMs++) await setTimeout(1);
   }
 
   disconnect(callers: readonly string[], options: DisconnectOptions = {}): void {

@@ -82,8 +82,16 @@ export class TappedConnection {
   transactions = (): readonly TracedCall[] => (this.last?.isInTransaction ? [this.last] : []);
   /** Set by a decoder whose protocol can be repaired. */
   openRepairer: ((connection: RepairedConnection) => Repairer) | undefined;
-  /** Only while a repair is in force, and until the next request after it. */
+  /** Stands ahead of its own server, while a repair is in force. */
   repairer: Repairer | undefined;
+  /** The connection whose server gets its requests, and the one whose caller its own server responds to. Only a repair changes them. */
+  server: TappedConnection = this;
+  caller: TappedConnection = this;
+  /** Its caller has prepared a statement for later calls. */
+  hasPrepared = false;
+  beforeRequest: (() => void) | undefined;
+  /** Gives its decoder the bytes of a server. */
+  onResponse: ((bytes: Buffer) => void) | undefined;
   readonly #recorder: Recorder;
   readonly #forget: () => void;
   readonly #id: number;
@@ -129,6 +137,10 @@ export class TappedConnection {
     return this.responses.isHeld || this.requests.isHeld;
   }
 
+  get isBetweenCalls(): boolean {
+    return this.#open.size === 0 && this.requests.isWhole && this.requests.draftBytes === 0 && !this.isHeld;
+  }
+
   get isPaused(): boolean {
     const trace = this.#pausedBehind;
     if (trace === undefined) return false;
@@ -146,6 +158,7 @@ export class TappedConnection {
   /** The draft of `requests` is a call. */
   begin(description: Description, rewrites: Rewrites = {}): Trace {
     const trace = this.#add(description, rewrites);
+    this.hasPrepared ||= description.shape === 'prepare';
     if (this.#isStopped) return trace;
     const trap = this.#recorder.trapOn(this.link);
     if (trap?.shape === description.shape && this.requests.isWhole) this.#spring(trap, trace, rewrites);
@@ -251,22 +264,13 @@ export class TappedConnection {
     const mayChange =
       this.keepsRequests || this.isPaused || (this.#recorder.trapOn(this.link)?.action ?? 'hold') !== 'hold';
     const bytes = this.requests.take(mayChange && this.requests.isWhole && !this.#isStopped);
-    if (bytes.length > 0) this.#wire.toDependency(this.repairer?.requests(bytes) ?? bytes);
+    if (bytes.length > 0) this.server.toServer(this.server.repairer?.requests(bytes) ?? bytes);
   }
 
-  /** Ahead of a request. A repairer can only come or go between two calls, when no message is under way. */
-  updateRepairer(): void {
-    const { repair } = this.#recorder;
-    if ((repair === undefined) === (this.repairer === undefined) || this.last === undefined) return;
-    const isBetweenCalls = this.#open.size === 0 && this.requests.isWhole && this.requests.draftBytes === 0;
-    if (!isBetweenCalls || this.isHeld || this.repairer?.isIdle === false) return;
-    this.repairer =
-      repair &&
-      this.openRepairer?.({
-        repair: () => this.#recorder.repair,
-        toServer: (bytes) => this.#wire.toDependency(bytes),
-        isInTransaction: this.last.isInTransaction,
-      });
+  readonly toServer = (bytes: Buffer): void => this.#wire.toDependency(bytes);
+
+  fromServer(bytes: Buffer): void {
+    this.caller.onResponse?.(this.repairer?.responses(bytes) ?? bytes);
   }
 
   /** Removes the bytes that the caller may have now. */
@@ -301,6 +305,8 @@ export class TappedConnection {
   /** No further call can be told apart, and all later bytes pass. */
   readonly stop = (): void => {
     this.#isStopped = true;
+    // Its socket to a server ends with it, and another caller may be using that.
+    for (const other of [this.server, this.caller]) if (!other.#isStopped) other.reset();
     // The response of a split call would report a commit that may not happen.
     if ([...this.#open].some(({ isSplit }) => isSplit)) this.responses.drop();
     for (const trace of this.#open) this.end(trace, { outcome: 'broken', isInTransaction: false });

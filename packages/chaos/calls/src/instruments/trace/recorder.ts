@@ -183,16 +183,16 @@ export class Recorder {
     });
   }
 
-  /** The proxies change statements until the result is disposed of. */
-  async repair(repair: Repair): Promise<AsyncDisposable> {
+  /** The proxies change statements during this work. Undefined where they have given that up, since a request has stalled. */
+  async underRepair<Result>(repair: Repair, work: () => Promise<Result>): Promise<Result | undefined> {
     await this.tap.repair?.(repair);
     this.#isRepaired = true;
-    return {
-      [Symbol.asyncDispose]: async () => {
-        this.#isRepaired = false;
-        await this.tap.repair?.(null);
-      },
-    };
+    let hasLasted: boolean | undefined;
+    const result = await work().finally(async () => {
+      this.#isRepaired = false;
+      hasLasted = await this.tap.repair?.(null);
+    });
+    return hasLasted ? result : undefined;
   }
 
   /** A transaction that a repair has begun ends with its request at the latest, and no proxy sees a request end. */

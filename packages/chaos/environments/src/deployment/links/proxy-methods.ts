@@ -32,8 +32,8 @@ export function proxyMethods(links: readonly Link[], tap: Tap) {
     tapSet: (trap: Trap) => tap.set(trap),
     tapRelease: (response: 'deliver' | 'lose') => tap.release(response),
     tapPark: (isParked: boolean) => tap.park(isParked),
-    tapRepair: (repair: Repair | null) => tap.repair(repair),
-    tapEndTransactions: (how: 'commit' | 'rollback') => tap.endTransactions(how),
+    tapRepair: (repair: Repair | null) => tap.repairs.set(repair),
+    tapEndTransactions: (how: 'commit' | 'rollback') => tap.repairs.endTransactions(how),
     tapDisconnect: (callers: readonly string[], options: DisconnectOptions) => tap.disconnect(callers, options),
   };
 }
