@@ -1,6 +1,8 @@
 import type { FixChange, Repair } from '@qflow/core';
+import { difference, uniq } from 'es-toolkit';
 import type { CaseRequest } from '../cases/case.ts';
 import { type Call, countOf } from '../instruments/trace/call.ts';
+import { isStatement } from '../instruments/trace/statement.ts';
 
 /** One change of one request, at a call. */
 export interface Change {
@@ -44,6 +46,17 @@ export function repairOf({ changes }: Candidate): Repair {
   return {
     locks: changes.flatMap(({ kind, call }) => (kind === 'lock' ? call.shape : [])),
     transactions: transactions.map((one) => (isAmbiguous(one) ? { first: one.first } : one)),
+    later: laterShapesOf(changes),
     isSerializable: changes.some(({ kind }) => kind === 'serializable'),
   };
+}
+
+/** The statements that a request sends only after its transaction. */
+function laterShapesOf(changes: readonly Change[]): readonly string[] {
+  const shapesOf = (calls: readonly Call[]) => calls.filter(isStatement).map(({ shape }) => shape);
+  const ends = changes.flatMap(({ request: { calls }, last }) => (last ? { calls, end: calls.indexOf(last) + 1 } : []));
+  return difference(
+    uniq(ends.flatMap(({ calls, end }) => shapesOf(calls.slice(end)))),
+    ends.flatMap(({ calls, end }) => shapesOf(calls.slice(0, end))),
+  );
 }

@@ -10,8 +10,10 @@
 import { uniq, uniqBy } from 'es-toolkit';
 import type { CaseRequest, Rerun } from '../cases/case.ts';
 import type { Occurrence } from '../findings/occurrence.ts';
+import { locksRows, writesBesideTransaction } from '../findings/transactions.ts';
 import type { ForeignKey } from '../instruments/state/stores.ts';
-import { type Call, hasData, isAmong, isSame, isSameTable, plainTable } from '../instruments/trace/call.ts';
+import { type Call, isAmong, isSame, isSameTable, plainTable } from '../instruments/trace/call.ts';
+import { isStatement } from '../instruments/trace/statement.ts';
 import { areInOneTransaction, type Candidate, type Change, callsBetween, isSql } from './candidate.ts';
 import { checksBefore } from './stale-read.ts';
 
@@ -34,7 +36,8 @@ export function candidatesOfRace(
 ): readonly Candidate[] {
   const checks = checksBefore(occurrence, hold).filter(isSql);
   const stale = checks.find((call) => occurrence.staleRead && isSame(call, occurrence.staleRead.call)) ?? checks.at(-1);
-  if (stale === undefined) return [];
+  // A lock would only hide that the refusal of a request does not undo its writes.
+  if (stale === undefined || writesBesideTransaction(occurrence).length > 0) return [];
   const held = sideOf(occurrence, hold.held, stale, hold.point.isOfJob);
   const other = sideOf(occurrence, hold.held === 0 ? 1 : 0, stale, false);
   const locks = readsToLock(held, stale, foreignKeys)
@@ -59,13 +62,9 @@ function sideOf({ requests = [] }: Occurrence, lane: 0 | 1, stale: Call, isOfJob
   return { lane, request, contested, calls: all.slice(0, all.indexOf(last!) + 1) };
 }
 
-const isStatement = (call: Call): boolean => hasData(call) && call.kind !== 'commit';
-
 /** An empty result has no row to lock, and FOR UPDATE refuses a count. */
 const isLockable = ({ kind, isEmpty, shape }: Call): boolean =>
   kind === 'read' && !isEmpty && /^select (?!distinct |exists|(count|sum|min|max|avg)\()/.test(shape);
-
-const isLocked = ({ shape }: Call): boolean => / for (no key )?update\b/.test(shape);
 
 const tableOf = ({ touches: [table = ''] }: Call): string => table;
 
@@ -118,7 +117,7 @@ function locksIn({ lane, request, calls }: Side, shapes: readonly string[]): rea
   const all = calls.filter(({ shape }) => shapes.includes(shape));
   const lasting = all.filter((call) => areInOneTransaction(request, call, last));
   const reads = uniqBy(lasting.length > 0 ? lasting : all, ({ shape }) => shape);
-  const locks = reads.filter((call) => !isLocked(call)).map((call): Change => ({ kind: 'lock', lane, request, call }));
+  const locks = reads.filter((call) => !locksRows(call)).map((call): Change => ({ kind: 'lock', lane, request, call }));
   const [first] = reads;
   return first === undefined || lasting.length > 0
     ? locks

@@ -90,7 +90,7 @@ const ERRORS = {
   serialization: 'The loser of the race then gets a serialization failure, so the code has to repeat its transaction.',
 };
 
-/** Such as `Lock the row of owners at boards.py:22, with FOR UPDATE.` */
+/** Such as `Lock the row of owners at boards.py:22, using FOR UPDATE.` */
 export function sentenceOfFix({ changes, newErrors = [] }: TriedFix): string {
   const sentences = groupsOf(changes, ({ kind, code }) => `${kind} ${code}`).map(sentenceOfChanges);
   return [...sentences, ...newErrors.map((error) => ERRORS[error])].join(' ');
@@ -104,15 +104,15 @@ const placeOf = ({ file, line, function: name }: Frame): string | undefined =>
 /** @param changes differ only in their places */
 function sentenceOfChanges(changes: readonly [FixChange, ...FixChange[]]): string {
   const [{ kind, table, columns = [], code }] = changes;
-  if (kind === 'unique-index') return `Make ${listed(columns)} unique in ${table}, with ${code}.`;
+  if (kind === 'unique-index') return `Make ${listed(columns)} unique in ${table}, using ${code}.`;
   if (kind === 'lock') {
     const places = changes.map((one) => (placeOf(one) ? `at ${placeOf(one)}` : 'where the request first reads it'));
-    return `Lock the row of ${table} ${listed(places)}, with ${code}.`;
+    return `Lock the row of ${table} ${listed(places)}, using ${code}.`;
   }
   const commits = changes.flatMap((one) => one.commits ?? []).flatMap((one) => placeOf(one) ?? []);
   const transaction = kind === 'serializable' ? 'one serializable transaction' : 'one transaction';
   const removal = commits.length > 0 ? ` Remove the commit at ${listed(commits)}.` : '';
-  return `Make ${listed(changes.map(spanOf))} in ${transaction}, with ${code}.${removal}`;
+  return `Put ${listed(changes.map(spanOf))} into ${transaction}, using ${code}.${removal}`;
 }
 
 function spanOf(change: FixChange): string {

@@ -106,6 +106,8 @@ export interface Repair {
     readonly first: string;
     readonly last?: { readonly shape: string; readonly occurrence: number };
   }[];
+  /** The shapes that follow these transactions. Each ends them too, as where a check has made a request skip its last write. */
+  readonly later?: readonly string[];
   /** Of all transactions. */
   readonly isSerializable?: boolean;
 }

@@ -113,6 +113,16 @@ export function repairCompliance(open: (port: number) => Promise<SqlClient>, con
       for (const { sql } of [one, two, three]) expect(await sql(READ)).toEqual([{ cents: 40 }]);
     });
 
+    test('a request that skips its last write frees its lock with its next statement, on any connection', async () => {
+      const [one, two] = [await open(link.port), await open(link.port)];
+      await two.sql('begin');
+      await repair({ locks: [SHAPE], transactions: [FROM_READ], later: ['delete from purses'] });
+      await one.sql(READ);
+      await two.sql('delete from purses');
+      await two.sql('commit');
+      expect(await link.tap.repair!(null)).toBe(true);
+    });
+
     test('a repair ends by itself where a request waits for its own lock', async () => {
       const [one, two] = [await open(link.port), await open(link.port)];
       await two.sql('begin');

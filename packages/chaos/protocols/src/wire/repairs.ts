@@ -68,18 +68,28 @@ export class Repairs {
     }
   }
 
-  /** The server with the open transaction of the request that now uses this connection. */
-  #keeperFor(connection: TappedConnection): TappedConnection | undefined {
+  /** The decoder has read a call, and no server has got it yet. */
+  beforeCall(connection: TappedConnection, shape: string): void {
+    if (!this.#repair?.later?.includes(shape)) return;
+    for (const { repairer, caller } of this.#keepers())
+      if (caller.isBetweenCalls || (caller === connection && connection.open.length === 1))
+        repairer?.endTransaction('commit');
+  }
+
+  /** The servers with a transaction that the proxy keeps open, without those of a held request. */
+  #keepers(): readonly TappedConnection[] {
     const all = [...this.#connections];
     const keepers = all.filter(({ repairer }) => repairer?.hidesTransaction);
     this.#ofHeld = all.some(({ isHeld }) => isHeld) ? (this.#ofHeld ?? keepers) : undefined;
+    return keepers.filter((one) => !this.#ofHeld?.includes(one));
+  }
+
+  /** The server with the open transaction of the request that now uses this connection. */
+  #keeperFor(connection: TappedConnection): TappedConnection | undefined {
+    const keepers = this.#keepers();
     if (!isFree(connection) || connection.server.repairer?.hidesTransaction !== false) return undefined;
     return keepers.find(
-      (one) =>
-        !this.#ofHeld?.includes(one) &&
-        isFree(one.caller) &&
-        one.link === connection.link &&
-        one.database === connection.database,
+      ({ caller, link, database }) => isFree(caller) && link === connection.link && database === connection.database,
     );
   }
 

@@ -27,6 +27,7 @@ export class Tap {
         this.#connections.delete(connection),
       );
       connection.beforeRequest = () => this.repairs.beforeRequest(connection);
+      connection.beforeCall = (shape) => this.repairs.beforeCall(connection, shape);
       this.#connections.add(connection);
       if (!this.#isDown(link)) return connection;
       this.#refused += 1;

@@ -90,6 +90,7 @@ export class TappedConnection {
   /** Its caller has prepared a statement for later calls. */
   hasPrepared = false;
   beforeRequest: (() => void) | undefined;
+  beforeCall: ((shape: string) => void) | undefined;
   /** Gives its decoder the bytes of a server. */
   onResponse: ((bytes: Buffer) => void) | undefined;
   readonly #recorder: Recorder;
@@ -160,6 +161,7 @@ export class TappedConnection {
     const trace = this.#add(description, rewrites);
     this.hasPrepared ||= description.shape === 'prepare';
     if (this.#isStopped) return trace;
+    this.beforeCall?.(description.shape);
     const trap = this.#recorder.trapOn(this.link);
     if (trap?.shape === description.shape && this.requests.isWhole) this.#spring(trap, trace, rewrites);
     this.requests.pass();
