@@ -66,6 +66,10 @@ def offer(environ: Environ, call: Callable[[Environ], Response], route: Route | 
         for key, value in fields.items()
         if str(value).isascii() and str(value).isprintable() and isinstance(value, str | int)
     }
+    # An application reads CONTENT_TYPE. If a test has also set HTTP_CONTENT_TYPE, that stays with the context.
+    for bare in _BARE_HEADERS:
+        if texts.get(bare):
+            texts.pop(f"HTTP_{bare}", None)
     headers = {key.removeprefix("HTTP_").replace("_", "-").lower(): str(value) for key, value in texts.items()}
     headers.setdefault("host", _host_of(environ))
     base = {key: value for key, value in environ.items() if key not in texts and not key.startswith(_OF_ONE_REQUEST)}
