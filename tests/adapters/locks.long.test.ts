@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { categoriesOf } from '@qflow/core';
 import { describe, expect, test, vi } from 'vitest';
 import { modulesOf } from './node/packages.ts';
 import { copyOf, type Project } from './project.ts';
@@ -79,4 +80,14 @@ describe.each(['1', '0'])('with BUG=%s', (BUG) => {
 
     expect(endpoints['POST /plants']).toBe('passed');
   });
+});
+
+test('a case that cannot stop its statement is left out, and has not passed', async () => {
+  const given = await project('locks', 'quick', 'pytest test_nursery.py::test_prune', 'postgres', { BUG: '1' });
+  const { status, said, leftOut, result } = await copyOf(given).run('races', '--jobs', '1');
+  const cases = categoriesOf(result!).flatMap(({ details }) => details.flatMap(({ cases = [] }) => cases));
+
+  expect(status, said).toBe(0);
+  expect(leftOut).toContain('could not stop that statement');
+  expect(cases.filter(({ name }) => name.includes('moved rows'))).toMatchObject([{ outcome: 'skipped' }]);
 });

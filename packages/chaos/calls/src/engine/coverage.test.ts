@@ -25,6 +25,14 @@ test.each([
   expect(shown).toMatchObject({ a: { outcome: expected }, b: { outcome: expected } });
 });
 
+test('a case that was skipped is not counted', () => {
+  const { coverage, shown } = planned();
+  for (const outcome of ['held', 'skipped']) coverage.count('a', { outcome } as CaseResult, ['a']);
+  coverage.end('a', 'passed');
+
+  expect(shown.a).toMatchObject({ outcome: 'passed', cases: 1 });
+});
+
 test.each([
   [false, 'untested'],
   [true, 'skipped'],

@@ -139,8 +139,8 @@ export class Coverage {
   ): void {
     const row = this.#rowOf(title);
     if (result.outcome === 'not-reached') this.end(title, { cause: 'not-reached', call: result.call });
-    else row.cases += 1;
     if (!wasInjected(result)) return;
+    row.cases += 1;
     if (partner)
       row.partners.set(`${partner} ${partnerPath}`, { endpoint: partner, ...(partnerPath && { path: partnerPath }) });
     for (const one of [title, ...actors]) this.#addTests(one, tests);

@@ -72,6 +72,14 @@ def uncover(bed):
     return "", 204
 
 
+@app.post("/prunings")
+def prune():
+    """It names its rows, so it never meets a copy of one."""
+    with engine.begin() as db:
+        db.execute(text("update plants set food = food + 1 where id = any(:ids)"), request.json)
+    return "", 204
+
+
 @app.post("/beds/<int:bed>/visits")
 def visit(bed):
     """The twin takes its second connection from another pool."""

@@ -54,5 +54,9 @@ def test_uncover(client):
     assert client.post("/beds/4/uncover").status_code == 204
 
 
+def test_prune(client):
+    assert client.post("/prunings", json={"ids": [1]}).status_code == 204
+
+
 def test_visit(client):
     assert client.post("/beds/4/visits").status_code == 201

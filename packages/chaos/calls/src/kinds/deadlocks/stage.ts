@@ -123,7 +123,7 @@ export async function stageDeadlock(context: Context, meeting: Meeting, method: 
 
 function leftOut({ log }: Context, statement: Call, why: string): Attempt {
   log.leaveOut(`deadlocks inside "${brief(statement)}"`, why);
-  return NOTHING;
+  return { ...NOTHING, isSkipped: true };
 }
 
 async function meet(
