@@ -89,5 +89,5 @@ test('a case that cannot stop its statement is left out, and has not passed', as
 
   expect(status, said).toBe(0);
   expect(leftOut).toContain('could not stop that statement');
-  expect(cases.filter(({ name }) => name.includes('moved rows'))).toMatchObject([{ outcome: 'skipped' }]);
+  expect(cases.filter(({ name }) => name.includes('moved rows'))).toEqual([]);
 });

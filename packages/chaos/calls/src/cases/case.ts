@@ -20,6 +20,8 @@ export interface Attempt {
   };
   /** Its fault met nothing, and the result says why. */
   readonly isSkipped?: boolean;
+  /** It does not fit its call after all, and the result says why. It then counts as no case. */
+  readonly isLeftOut?: true;
   /** Where it has run earlier, together with others. */
   readonly durationMs?: number;
 }
@@ -117,6 +119,8 @@ export interface Rerun {
   readonly lanes?: readonly (0 | 1)[];
   /** Null: its call was not made, or the application did not get through. */
   attempt(options: RerunOptions): Promise<Attempt | null>;
+  /** As `Case.relearn`. No repair may be in force. */
+  relearn(): Promise<unknown>;
   /** Whether the runs without a race or a fault still have their responses and their effects. */
   keepsReferences(prepare: RerunOptions['prepare']): Promise<boolean>;
 }

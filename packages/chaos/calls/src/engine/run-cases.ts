@@ -134,6 +134,11 @@ export class CaseRunner {
       this.#end(one, { ...one.result, outcome: 'not-reached' });
       return [];
     }
+    if (counted.isLeftOut) {
+      this.ledger.hasRunCase = true;
+      context.log.record(caseEvents.equivalent, { id: one.result.id });
+      return [];
+    }
     const occurrences = occurrencesIn(counted);
     const rerun = one.rerun?.();
     for (const [place, own] of occurrences.entries()) {

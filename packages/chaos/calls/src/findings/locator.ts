@@ -23,6 +23,8 @@ type Context = Pick<Instruments, 'run' | 'application' | 'waits' | 'sandbox'>;
 export interface Site {
   /** The project's frames, the innermost first. */
   readonly frames: readonly Frame[];
+  /** The text of the innermost. */
+  readonly source: string;
   readonly library: DataLibrary;
 }
 
@@ -101,7 +103,9 @@ export class Locator {
   async siteOf(request: CaseRequest, call: Call): Promise<Site> {
     const frames = await this.#framesOfCall(request, call);
     const [frame] = frames;
-    return { frames, library: frame ? await this.#libraryAt(frame, request, call) : 'sql' };
+    if (frame === undefined) return { frames, source: '', library: 'sql' };
+    const source = await (await this.#files()).excerptAt(frame);
+    return { frames, source, library: await this.#libraryAt(frame, request, call) };
   }
 
   /** The line that leads to the failed call of a test's request, or to all its damage, in a branch that only tests take. */

@@ -11,13 +11,13 @@ export async function located(
   names: Success['names'],
   findings: Pick<Findings, 'siteOf'>,
 ): Promise<FixChange> {
-  const { frames, library } = await findings.siteOf(request, call);
+  const { frames, source, library } = await findings.siteOf(request, call);
   if (last === undefined) {
     const subject =
       kind === 'unique-index' && names !== undefined
         ? { table: names.table, columns: [...names.columns] }
         : { table: call.touches[0] ?? '', call: call.shape };
-    return { kind, ...frames[0], ...subject, library, code: codeOf({ kind, library, ...subject }, call) };
+    return { kind, ...frames[0], ...subject, library, code: codeOf({ kind, library, ...subject }, call, source) };
   }
   const [from, until] = spanOf(frames, (await findings.siteOf(request, last)).frames);
   const commits: Frame[] = [];

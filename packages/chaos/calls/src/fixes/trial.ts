@@ -36,6 +36,8 @@ export class Trial {
   readonly #cases: readonly [FailedCase, ...FailedCase[]];
   readonly #newErrors = new Set<NewError>();
   #names: Success['names'];
+  /** A run has differed in another way than the finding does, as it would for a time that no reference has shown to vary. */
+  #mayLackMask = false;
 
   constructor(instruments: Instruments, candidate: Candidate, cases: readonly [FailedCase, ...FailedCase[]]) {
     this.#instruments = instruments;
@@ -44,8 +46,13 @@ export class Trial {
   }
 
   /** @param isOtherFinding whether a failure belongs to another finding, which the run has had without any repair */
-  run(isOtherFinding: (occurrence: Occurrence) => boolean): Promise<Success | undefined> {
-    return this.#instruments.recorder.underRepair(repairOf(this.#candidate), () => this.#runAll(isOtherFinding));
+  async run(isOtherFinding: (occurrence: Occurrence) => boolean): Promise<Success | undefined> {
+    const { recorder } = this.#instruments;
+    const once = () => recorder.underRepair(repairOf(this.#candidate), () => this.#runAll(isOtherFinding));
+    const first = await once();
+    if (first !== undefined || !this.#mayLackMask) return first;
+    await this.#cases[0].rerun.relearn();
+    return once();
   }
 
   async #runAll(isOtherFinding: (occurrence: Occurrence) => boolean): Promise<Success | undefined> {
@@ -57,7 +64,8 @@ export class Trial {
       const isKnown = (violation: Violation) => isOtherFinding({ ...occurrence, violation, steps: attempt!.steps });
       if (!this.#passes(attempt, isKnown)) return undefined;
     }
-    if (!(await rerun.keepsReferences(prepare))) return undefined;
+    this.#mayLackMask = !(await rerun.keepsReferences(prepare));
+    if (this.#mayLackMask) return undefined;
     return { changes: this.#candidate.changes, newErrors: [...this.#newErrors], names: this.#names };
   }
 
@@ -77,7 +85,10 @@ export class Trial {
     return attempt.violations.filter(isFailure).every((violation) => {
       const error = this.#newErrorOf(violation, attempt);
       if (error !== undefined) this.#newErrors.add(error);
-      return error !== undefined || isKnown(violation);
+      if (error !== undefined || isKnown(violation)) return true;
+      this.#mayLackMask =
+        violation.mismatch !== undefined && violation.rule !== this.#cases[0].occurrence.violation.rule;
+      return false;
     });
   }
 

@@ -76,13 +76,21 @@ const terms: Readonly<Record<DataLibrary, Terms>> = {
 /** With the other libraries, a block around the calls takes the place of their commits. */
 export const hasExplicitCommits = (library: DataLibrary): boolean => library === 'sqlalchemy' || library === 'sql';
 
-export function codeOf(change: Pick<FixChange, 'kind' | 'library' | 'table' | 'columns'>, call: Call): string {
+/** @param source the line that sends the call */
+export function codeOf(
+  change: Pick<FixChange, 'kind' | 'library' | 'table' | 'columns'>,
+  call: Call,
+  source = '',
+): string {
   const { kind, library, table = '', columns = [] } = change;
   const own = terms[library];
   if (kind === 'unique-index') return own.index(columns, table);
   if (kind !== 'lock') return own[kind];
   const hasJoin = call.protocol === 'postgres' && call.touches.length > 1 && / join |…/.test(call.shape);
-  return hasJoin ? own.lockOf(table) : own.lock;
+  const lock = hasJoin ? own.lockOf(table) : own.lock;
+  // The methods of a session take it as an argument.
+  const isOfSession = library === 'sqlalchemy' && /session\.(get|get_one|refresh)\(/.test(source);
+  return isOfSession ? `with_for_update=${hasJoin ? `{"of": <the model of ${table}>}` : 'True'}` : lock;
 }
 
 const ERRORS = {
@@ -93,6 +101,12 @@ const ERRORS = {
 /** Such as `Lock the row of owners at boards.py:22, using FOR UPDATE.` */
 export function sentenceOfFix({ changes, newErrors = [] }: TriedFix): string {
   const sentences = groupsOf(changes, ({ kind, code }) => `${kind} ${code}`).map(sentenceOfChanges);
+  // These two refuse a lock outside a transaction.
+  const isStrict = changes.some(
+    ({ kind, library }) => kind === 'transaction' && ['django', 'typeorm'].includes(library),
+  );
+  if (isStrict && changes.some(({ kind }) => kind === 'lock'))
+    sentences.push('Other callers of that read then need a transaction too.');
   return [...sentences, ...newErrors.map((error) => ERRORS[error])].join(' ');
 }
 

@@ -95,7 +95,7 @@ export type CaseFinding = Omit<Gated, 'id'> & {
 /** The names of events in the history. A case stands twice: as `skipped` when it is planned, and then with its outcome. */
 export const caseEvents = {
   case: 'case',
-  /** Takes a planned case back, since one that has run stands for it. */
+  /** Takes a planned case back, since one that has run stands for it, or since it is left out. */
   equivalent: 'case-equivalent',
   finding: 'case-finding',
   leftOut: 'case-left-out',

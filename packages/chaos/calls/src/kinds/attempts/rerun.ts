@@ -31,6 +31,9 @@ export function rerunOf(
 
   return {
     scenario: references[0].scenario,
+    async relearn() {
+      for (const reference of references) await context.sampler.extend(reference, 1);
+    },
     attempt: async (options) => (await tentatively(context, () => attempt(options), false)) ?? null,
     async keepsReferences(prepare) {
       for (const reference of references.filter(({ mirrors }) => mirrors === undefined))

@@ -123,7 +123,7 @@ export async function stageDeadlock(context: Context, meeting: Meeting, method: 
 
 function leftOut({ log }: Context, statement: Call, why: string): Attempt {
   log.leaveOut(`deadlocks inside "${brief(statement)}"`, why);
-  return { ...NOTHING, isSkipped: true };
+  return { ...NOTHING, isLeftOut: true };
 }
 
 async function meet(
