@@ -124,23 +124,25 @@ function locksIn({ lane, request, calls }: Side, shapes: readonly string[]): rea
     : [...locks, { kind: 'transaction', lane, request, call: first, last }];
 }
 
-/** Only for a row that was looked for by plain equality, and then inserted. Rows in another state, such as cancelled ones, may be many. */
+/** Only for a row that was looked for, and then inserted. */
 function indexOf(stale: Call, { lane, request, calls }: Side): Candidate {
   const table = tableOf(stale);
   const isInserted = calls.some(({ shape, writes }) => shape.startsWith('insert ') && isAmong(table, writes));
-  const condition = / where (.*?)(?: order by | limit | fetch |$)/.exec(stale.shape)?.[1] ?? '';
-  const columns = condition
-    .replace(/[()]|::\w+/g, '')
-    .split(' and ')
-    .map((part) => /^(?:\? = )?(?:\w+\.)*(\w+)(?: = \?)?$/.exec(part)?.[1])
-    .map((column, place) => (condition.split(' and ')[place]!.includes('?') ? column : undefined));
-  const isKey = (column: string | undefined): column is string =>
-    column !== undefined && !/(^|_)(state|status|active|deleted|enabled|is)($|_)/.test(column);
-  const fits = stale.isEmpty && stale.touches.length === 1 && isInserted && columns.every(isKey);
+  const columns = stale.isEmpty && stale.touches.length === 1 && isInserted ? keyColumnsOf(stale) : undefined;
   return {
     name: `index ${plainTable(table)}`,
-    changes: fits ? [{ kind: 'unique-index', lane, request, call: stale, columns: uniq(columns) }] : [],
+    changes: columns ? [{ kind: 'unique-index', lane, request, call: stale, columns }] : [],
   };
+}
+
+/** Undefined unless the condition only compares columns with values. Rows in another state, such as cancelled ones, may be many. */
+function keyColumnsOf(read: Call): readonly string[] | undefined {
+  const condition = / where (.*?)(?: order by | limit | fetch |$)/.exec(read.shape)?.[1] ?? '';
+  const parts = condition.split(' and ').map((part) => part.replace(/^\(+|\)+$|::\w+/g, ''));
+  const isPlain = parts.every((part) => /^([\w.]+ = \?|\? = [\w.]+)$/.test(part));
+  const columns = uniq(askedBy(read));
+  const hasState = columns.some((column) => /(^|_)(state|status|active|deleted|enabled|is)($|_)/.test(column));
+  return isPlain && !hasState ? columns : undefined;
 }
 
 /** PostgreSQL finds a conflict only between two transactions that both have this level. */

@@ -1,0 +1,39 @@
+import type { FixChange } from '@qflow/core';
+import { expect, test } from 'vitest';
+import { sqlCalls } from '../testing/sql-calls.ts';
+import { spanOf } from './places.ts';
+import { codeOf, sentenceOfFix } from './wording.ts';
+
+const at = (line: number, name = 'spend', file = 'cards.py') => ({ file, line, function: name });
+const lock: FixChange = { kind: 'lock', table: 'cards', library: 'sql', code: 'FOR UPDATE', ...at(21) };
+
+test('the locks of two requests on one table are one sentence', () => {
+  expect(sentenceOfFix({ changes: [lock, { ...lock, ...at(8, 'refund', 'refunds.py') }] })).toBe(
+    'Lock the row of cards at cards.py:21 and at refunds.py:8, using FOR UPDATE.',
+  );
+});
+
+test('a transaction names its lines and the commits in its way, and a fix its new error', () => {
+  const change = { ...lock, kind: 'serializable', code: 'X', until: at(30), commits: [at(25)] } as const;
+
+  expect(sentenceOfFix({ changes: [{ ...change, commits: [at(25)] }], newErrors: ['serialization'] })).toBe(
+    'Put the calls from cards.py:21 to line 30 into one serializable transaction, using X. Remove the commit at cards.py:25. ' +
+      'The loser of the race then gets a serialization failure, so the code has to repeat its transaction.',
+  );
+});
+
+test('the lock of a join leaves the other tables out', () => {
+  const [read] = sqlCalls('select * from cards left join shops on true');
+  const code = codeOf({ kind: 'lock', library: 'knex', table: 'cards' }, { ...read!, touches: ['cards', 'shops'] });
+
+  expect(code).toBe(".forUpdate('cards')");
+});
+
+test('a transaction stands in the innermost function that leads to both its calls', () => {
+  const helper = at(3, 'query', 'db.py');
+
+  expect(spanOf([helper, at(9, 'load'), at(21), at(2, 'route')], [helper, at(30), at(2, 'route')])).toEqual([
+    at(21),
+    at(30),
+  ]);
+});
