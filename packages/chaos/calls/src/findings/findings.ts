@@ -160,6 +160,8 @@ export class Findings {
     return site;
   }
 
+  readonly staleReadOf = (id: string): Call | undefined => this.#all.get(id)?.occurrence.staleRead?.call;
+
   /** @param tried undefined takes an earlier one back, as where it fails in a later case */
   setFix(id: string, tried: Tried | undefined): void {
     const known = this.#all.get(id)!;

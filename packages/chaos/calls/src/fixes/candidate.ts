@@ -1,5 +1,5 @@
 import type { FixChange, Repair } from '@qflow/core';
-import { difference, uniq } from 'es-toolkit';
+import { difference, uniq, uniqBy } from 'es-toolkit';
 import type { CaseRequest } from '../cases/case.ts';
 import { type Call, countOf } from '../instruments/trace/call.ts';
 import { isStatement } from '../instruments/trace/statement.ts';
@@ -33,10 +33,27 @@ export function areInOneTransaction(request: CaseRequest, first: Call, last: Cal
   return own.includes(last) && own.every(({ isInTransaction }) => isInTransaction);
 }
 
+/** Whether its request has an open transaction on another connection meanwhile. */
+function isBesideTransaction({ calls }: CaseRequest, call: Call): boolean {
+  const others = calls
+    .slice(0, calls.indexOf(call))
+    .filter((one) => one.to === call.to && one.connection !== call.connection);
+  return uniqBy(others.toReversed(), ({ connection }) => connection).some(({ isInTransaction }) => isInTransaction);
+}
+
+/** A second transaction beside an open one would need a second connection, and would not be undone with the first. */
+export function transactionAround(request: CaseRequest, lane: 0 | 1, first: Call, last: Call): Change {
+  if (!isBesideTransaction(request, first)) return { kind: 'transaction', lane, request, call: first, last };
+  const beside = callsBetween(request, first, last).filter(
+    (call) => isStatement(call) && isBesideTransaction(request, call),
+  );
+  return { kind: 'open-transaction', lane, request, call: first, last: beside.at(-1)! };
+}
+
 /** The part of a candidate that the proxies carry out. */
 export function repairOf({ changes }: Candidate): Repair {
-  const transactions = changes.flatMap(({ request, call, last }) => {
-    if (last === undefined || areInOneTransaction(request, call, last)) return [];
+  const transactions = changes.flatMap(({ kind, request, call, last }) => {
+    if (last === undefined || kind === 'open-transaction' || areInOneTransaction(request, call, last)) return [];
     const occurrence = countOf(last, callsBetween(request, call, last));
     return { first: call.shape, last: { shape: last.shape, occurrence } };
   });
@@ -47,6 +64,7 @@ export function repairOf({ changes }: Candidate): Repair {
     locks: changes.flatMap(({ kind, call }) => (kind === 'lock' ? call.shape : [])),
     transactions: transactions.map((one) => (isAmbiguous(one) ? { first: one.first } : one)),
     later: laterShapesOf(changes),
+    joinsOpenTransactions: changes.some(({ kind }) => kind === 'open-transaction'),
     isSerializable: changes.some(({ kind }) => kind === 'serializable'),
   };
 }

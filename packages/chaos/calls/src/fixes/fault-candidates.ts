@@ -1,7 +1,7 @@
 import { traitsOf } from '@qflow/protocols';
 import type { Occurrence } from '../findings/occurrence.ts';
 import { isAmong } from '../instruments/trace/call.ts';
-import { areInOneTransaction, type Candidate, callsBetween, isSql } from './candidate.ts';
+import { areInOneTransaction, type Candidate, callsBetween, isSql, transactionAround } from './candidate.ts';
 
 /** One transaction around all writes of a request that fails halfway. It closes every gap between their commits. */
 export function candidatesOfFault({ violation, requests = [], subject }: Occurrence): readonly Candidate[] {
@@ -19,7 +19,5 @@ export function candidatesOfFault({ violation, requests = [], subject }: Occurre
   const sends = callsBetween(request, first, last).some(
     ({ isDurable, protocol }) => isDurable && traitsOf(protocol).effect === 'sends',
   );
-  return sends
-    ? []
-    : [{ name: 'transaction', changes: [{ kind: 'transaction', lane: 0, request, call: first, last }] }];
+  return sends ? [] : [{ name: 'transaction', changes: [transactionAround(request, 0, first, last)] }];
 }

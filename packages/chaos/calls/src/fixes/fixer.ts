@@ -12,11 +12,12 @@ import type { Findings } from '../findings/findings.ts';
 import { idOf } from '../findings/identity.ts';
 import type { Occurrence } from '../findings/occurrence.ts';
 import type { Instruments } from '../instruments/harness/instruments.ts';
-import { isSame } from '../instruments/trace/call.ts';
+import { type Call, isSame } from '../instruments/trace/call.ts';
 import type { Candidate } from './candidate.ts';
 import { candidatesOfFault } from './fault-candidates.ts';
 import { located } from './places.ts';
 import { candidatesOfRace } from './race-candidates.ts';
+import { checksBefore, withStaleRead } from './stale-read.ts';
 import { type FailedCase, type Success, Trial } from './trial.ts';
 import { sentenceOfFix } from './wording.ts';
 
@@ -68,7 +69,8 @@ export class Fixer {
   async #search(id: string, cases: readonly FailedCase[]) {
     const scenarios = cases.map(({ rerun }) => rerun.scenario);
     const pairs = groupsOf(cases.toSorted(byHold), ({ rerun }) => String(scenarios.indexOf(rerun.scenario)));
-    const candidates = pairs.map(([first]) => this.#candidatesOf(first));
+    const candidates: (readonly Candidate[])[] = [];
+    for (const [first] of pairs) candidates.push(await this.#candidatesOf(first, this.#findings.staleReadOf(id)));
     const earlier = this.#fixes.get(id)?.name;
     const names = uniq(candidates[0]!.map(({ name }) => name))
       .filter((name) => name === (earlier ?? name))
@@ -86,10 +88,18 @@ export class Fixer {
     return undefined;
   }
 
-  #candidatesOf({ occurrence, rerun: { hold } }: FailedCase): readonly Candidate[] {
-    return hold === undefined
-      ? candidatesOfFault(occurrence)
-      : candidatesOfRace(occurrence, hold, this.#instruments.stores.foreignKeys);
+  /** @param known the stale read of another case of the finding */
+  async #candidatesOf({ occurrence, rerun }: FailedCase, known: Call | undefined): Promise<readonly Candidate[]> {
+    const { hold } = rerun;
+    if (hold === undefined) return candidatesOfFault(occurrence);
+    const checks = checksBefore(occurrence, hold);
+    const among = (read: Call | undefined) => checks.find((call) => read !== undefined && isSame(call, read));
+    const stale =
+      among(occurrence.staleRead?.call) ??
+      among(known) ??
+      among((await withStaleRead(occurrence, rerun)).staleRead?.call) ??
+      checks.at(-1);
+    return stale ? candidatesOfRace(occurrence, hold.held, stale, this.#instruments.stores.foreignKeys) : [];
   }
 
   async #firstSuccess(id: string, candidates: readonly Candidate[], pair: OfPair): Promise<Success | undefined> {

@@ -11,12 +11,12 @@ const SESSION = 'select * from sessions where token = ?';
 const INSERT = 'insert into boards (owner, name) values (?)';
 const keys = [{ table: 'boards', column: 'owner', target: 'owners' }] as ForeignKey[];
 
-/** Of a request against its duplicate, held before its first write. */
+/** Of a request against its duplicate, whose last read before the first write goes stale. */
 function candidatesOf(calls: readonly Call[], rule = 'both-accepted') {
   const request = { name: 'POST /boards', calls };
   const occurrence = { requests: [request, request], steps: [], violation: { rule } } as unknown as Occurrence;
-  const point = calls[calls.findIndex(({ kind }) => kind === 'write') - 1]!;
-  return candidatesOfRace(occurrence, { held: 0, point }, keys);
+  const stale = calls[calls.findIndex(({ kind }) => kind === 'write') - 1]!;
+  return candidatesOfRace(occurrence, 0, stale, keys);
 }
 const namesOf = (...given: Parameters<typeof candidatesOf>) => candidatesOf(...given).map(({ name }) => name);
 
@@ -47,6 +47,10 @@ test('one row of a list is not locked for the whole list', () => {
   expect([repairOf(lock!).locks[0], next!.name]).toEqual([all, 'serializable']);
 });
 
+test('no whole table is locked', () => {
+  expect(namesOf(sqlCalls('select * from boards', INSERT))).toEqual(['serializable']);
+});
+
 test('an error gets no repair that gives another error', () => {
   expect(namesOf(sqlCalls('select * from boards where name = ? (empty)', INSERT), 'error-in-race')).toEqual([]);
 });
@@ -59,6 +63,14 @@ test('a lock outside a transaction gets one, which ends with the last write to i
     transactions: Array(2).fill({ first: OWNER, last: { shape: update, occurrence: 2 } }),
     later: [log],
   });
+});
+
+test('a lock beside an open transaction joins that, and begins no second one', () => {
+  const [begin] = sqlCalls('begin');
+  const beside = sqlCalls(OWNER, 'update owners set n = ? where id = ?').map((call) => ({ ...call, connection: 2 }));
+  const [lock] = candidatesOf([begin!, ...beside]);
+
+  expect(repairOf(lock!)).toMatchObject({ transactions: [], joinsOpenTransactions: true });
 });
 
 test('a lock inside the transaction of the write needs nothing else', () => {

@@ -8,14 +8,20 @@
  * stale read are locked, and the parents by which it has looked them up.
  */
 import { uniq, uniqBy } from 'es-toolkit';
-import type { CaseRequest, Rerun } from '../cases/case.ts';
+import type { CaseRequest } from '../cases/case.ts';
 import type { Occurrence } from '../findings/occurrence.ts';
 import { locksRows, writesBesideTransaction } from '../findings/transactions.ts';
 import type { ForeignKey } from '../instruments/state/stores.ts';
-import { type Call, isAmong, isSame, isSameTable, plainTable } from '../instruments/trace/call.ts';
+import { type Call, isAmong, isSameTable, plainTable } from '../instruments/trace/call.ts';
 import { isStatement } from '../instruments/trace/statement.ts';
-import { areInOneTransaction, type Candidate, type Change, callsBetween, isSql } from './candidate.ts';
-import { checksBefore } from './stale-read.ts';
+import {
+  areInOneTransaction,
+  type Candidate,
+  type Change,
+  callsBetween,
+  isSql,
+  transactionAround,
+} from './candidate.ts';
 
 const MOST_LOCKS = 4;
 
@@ -29,17 +35,17 @@ interface Side {
   readonly contested: readonly string[];
 }
 
+/** @param stale a read of the request in that lane */
 export function candidatesOfRace(
   occurrence: Occurrence,
-  hold: NonNullable<Rerun['hold']>,
+  lane: 0 | 1,
+  stale: Call,
   foreignKeys: readonly ForeignKey[],
 ): readonly Candidate[] {
-  const checks = checksBefore(occurrence, hold).filter(isSql);
-  const stale = checks.find((call) => occurrence.staleRead && isSame(call, occurrence.staleRead.call)) ?? checks.at(-1);
   // A lock would only hide that the refusal of a request does not undo its writes.
-  if (stale === undefined || writesBesideTransaction(occurrence).length > 0) return [];
-  const held = sideOf(occurrence, hold.held, stale, hold.point.isOfJob);
-  const other = sideOf(occurrence, hold.held === 0 ? 1 : 0, stale, false);
+  if (!isSql(stale) || writesBesideTransaction(occurrence).length > 0) return [];
+  const held = sideOf(occurrence, lane, stale, stale.isOfJob);
+  const other = sideOf(occurrence, lane === 0 ? 1 : 0, stale, false);
   const locks = readsToLock(held, stale, foreignKeys)
     .filter((read) => !wouldBlockItself(read, held))
     .map((read) => lockOf(read, held, other));
@@ -62,9 +68,12 @@ function sideOf({ requests = [] }: Occurrence, lane: 0 | 1, stale: Call, isOfJob
   return { lane, request, contested, calls: all.slice(0, all.indexOf(last!) + 1) };
 }
 
-/** An empty result has no row to lock, and FOR UPDATE refuses a count. */
+/** An empty result has no row to lock, FOR UPDATE refuses a count, and nobody wants to lock a whole table. A long shape has lost its end. */
 const isLockable = ({ kind, isEmpty, shape }: Call): boolean =>
-  kind === 'read' && !isEmpty && /^select (?!distinct |exists|(count|sum|min|max|avg)\()/.test(shape);
+  kind === 'read' &&
+  !isEmpty &&
+  /^select (?!distinct |exists|(count|sum|min|max|avg)\()/.test(shape) &&
+  / where | limit |…/.test(shape);
 
 const tableOf = ({ touches: [table = ''] }: Call): string => table;
 
@@ -119,9 +128,7 @@ function locksIn({ lane, request, calls }: Side, shapes: readonly string[]): rea
   const reads = uniqBy(lasting.length > 0 ? lasting : all, ({ shape }) => shape);
   const locks = reads.filter((call) => !locksRows(call)).map((call): Change => ({ kind: 'lock', lane, request, call }));
   const [first] = reads;
-  return first === undefined || lasting.length > 0
-    ? locks
-    : [...locks, { kind: 'transaction', lane, request, call: first, last }];
+  return first === undefined || lasting.length > 0 ? locks : [...locks, transactionAround(request, lane, first, last)];
 }
 
 /** Only for a row that was looked for, and then inserted. */

@@ -9,7 +9,12 @@ import { sqlCalls } from '../testing/sql-calls.ts';
 import type { Change } from './candidate.ts';
 import { Trial } from './trial.ts';
 
-const calls = sqlCalls('begin', 'select * from cards', 'select * from shops', 'update cards set cents = ?', 'commit');
+const calls = sqlCalls(
+  'insert into carts',
+  'select * from cards',
+  'select * from shops',
+  'update cards set cents = ?',
+).map((call) => ({ ...call, isDurable: call.kind === 'write' }));
 const crash = { rule: 'error-in-race', subject: 'cards', sender: 'A', status: 500, isOnPurpose: false } as Violation;
 const failedWith = (error: Call['error']): Attempt => ({
   ...NOTHING,
@@ -22,6 +27,8 @@ interface Story {
   readonly ofCase?: Attempt | null;
   /** With a hold after the changed call. */
   readonly ofNewHold?: Attempt;
+  /** With a hold after the commit before it. */
+  readonly ofEarlierHold?: Attempt;
   readonly keepsReferences?: boolean;
   readonly isKnown?: boolean;
 }
@@ -30,6 +37,7 @@ function tried({
   kind = 'lock',
   ofCase = NOTHING,
   ofNewHold = NOTHING,
+  ofEarlierHold = NOTHING,
   keepsReferences = true,
   isKnown = false,
 }: Story) {
@@ -37,7 +45,7 @@ function tried({
   const rerun = {
     hold: { held: 0, point: calls[2] },
     lanes: [0],
-    attempt: async ({ hold }) => (hold ? ofNewHold : ofCase),
+    attempt: async ({ hold }) => (hold ? (hold.point === calls[0] ? ofEarlierHold : ofNewHold) : ofCase),
     keepsReferences: async () => keepsReferences,
     relearn: async () => undefined,
   } as Partial<Rerun> as Rerun;
@@ -52,6 +60,7 @@ test.each<[string, Story]>([
   ['its case fails with another known finding', { ofCase: failedWith(undefined), isKnown: true }],
   ['its case is not reached', { ofCase: null }],
   ['the new lock deadlocks', { ofNewHold: failedWith('deadlock') }],
+  ['the race begins before the changed call', { ofEarlierHold: failedWith(undefined) }],
   ['a serial run changes', { keepsReferences: false }],
   ['a lock meets a serialization failure', { ofCase: failedWith('serialization') }],
   ['SERIALIZABLE meets another error', { kind: 'serializable', ofCase: failedWith('duplicate') }],

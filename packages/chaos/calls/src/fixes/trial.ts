@@ -6,7 +6,7 @@ import type { Violation } from '../cases/violation.ts';
 import type { Occurrence } from '../findings/occurrence.ts';
 import { isFailure } from '../findings/policy.ts';
 import type { Instruments } from '../instruments/harness/instruments.ts';
-import { isSame } from '../instruments/trace/call.ts';
+import { type Call, isSame } from '../instruments/trace/call.ts';
 import { type Candidate, type Change, repairOf } from './candidate.ts';
 
 type NewError = NonNullable<TriedFix['newErrors']>[number];
@@ -27,7 +27,8 @@ export interface Success {
  * Applies one repair to the failed cases of one finding and one pair of requests. It works if three things hold:
  *
  * 1. Each of these cases passes. The loser of a race may get the error that an index or SERIALIZABLE gives by design.
- * 2. A hold after each changed call shows no new failure. A new lock may deadlock with one that the other request takes first.
+ * 2. Two further holds show no new failure, and not the finding. One follows the changed call, since a new lock may deadlock with one
+ *    that the other request takes first. One follows the last commit before that call, where the race may begin already.
  * 3. The runs without a race or a fault end as before.
  */
 export class Trial {
@@ -70,13 +71,14 @@ export class Trial {
   }
 
   #furtherHolds() {
-    const [{ rerun }] = this.#cases;
-    return (rerun.lanes ?? []).flatMap((held) => {
-      const point = this.#candidate.changes.find(({ lane }) => lane === held)?.call;
-      const hasRun = this.#cases.some(
-        ({ rerun: { hold } }) => hold?.held === held && point && isSame(hold.point, point),
-      );
-      return point === undefined || hasRun ? [] : { held, point };
+    const hasRun = (held: number, point: Call): boolean =>
+      this.#cases.some(({ rerun: { hold } }) => hold?.held === held && isSame(hold.point, point));
+    return (this.#cases[0].rerun.lanes ?? []).flatMap((held) => {
+      const change = this.#candidate.changes.find(({ lane }) => lane === held);
+      if (change === undefined) return [];
+      const { call, request } = change;
+      const commit = request.calls.slice(0, request.calls.indexOf(call)).findLast(({ isDurable }) => isDurable);
+      return [...(commit ? [commit] : []), call].flatMap((point) => (hasRun(held, point) ? [] : { held, point }));
     });
   }
 

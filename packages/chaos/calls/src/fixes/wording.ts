@@ -7,6 +7,8 @@ interface Terms {
   /** Where the read joins other tables, which the tried lock has left out. */
   lockOf(table: string): string;
   readonly transaction: string;
+  /** The way into a transaction that is open already. */
+  readonly 'open-transaction': string;
   readonly serializable: string;
   index(columns: readonly string[], table: string): string;
 }
@@ -19,6 +21,7 @@ const terms: Readonly<Record<DataLibrary, Terms>> = {
     lock: 'select_for_update()',
     lockOf: () => 'select_for_update(of=["self"])',
     transaction: 'transaction.atomic()',
+    'open-transaction': 'its database alias',
     serializable: 'transaction.atomic(), and SET TRANSACTION ISOLATION LEVEL SERIALIZABLE as its first statement',
     index: (columns, table) => `UniqueConstraint(fields=[${quotedIn(columns, '"')}], name="${table}_unique")`,
   },
@@ -26,6 +29,7 @@ const terms: Readonly<Record<DataLibrary, Terms>> = {
     lock: 'with_for_update()',
     lockOf: (table) => `with_for_update(of=<the model of ${table}>)`,
     transaction: 'one session, which commits only at the end',
+    'open-transaction': 'its session',
     serializable: 'session.connection(execution_options={"isolation_level": "SERIALIZABLE"}) at its start',
     index: (columns) => `UniqueConstraint(${quotedIn(columns, '"')})`,
   },
@@ -33,6 +37,7 @@ const terms: Readonly<Record<DataLibrary, Terms>> = {
     lock: 'tx.$queryRaw`SELECT … FOR UPDATE` ahead of that read',
     lockOf: () => terms.prisma.lock,
     transaction: 'prisma.$transaction(async (tx) => …)',
+    'open-transaction': 'its client tx',
     serializable: "prisma.$transaction(async (tx) => …, { isolationLevel: 'Serializable' })",
     index: (columns) => `@@unique([${columns.join(', ')}])`,
   },
@@ -40,6 +45,7 @@ const terms: Readonly<Record<DataLibrary, Terms>> = {
     lock: "lock: { mode: 'pessimistic_write' }",
     lockOf: (table) => `lock: { mode: 'pessimistic_write', tables: ['${table}'] }`,
     transaction: 'dataSource.transaction(async (manager) => …)',
+    'open-transaction': 'its EntityManager',
     serializable: "dataSource.transaction('SERIALIZABLE', async (manager) => …)",
     index: (columns) => `@Unique([${quotedIn(columns)}])`,
   },
@@ -47,6 +53,7 @@ const terms: Readonly<Record<DataLibrary, Terms>> = {
     lock: '{ transaction, lock: true }',
     lockOf: (table) => `{ transaction, lock: { level: 'UPDATE', of: <the model of ${table}> } }`,
     transaction: 'sequelize.transaction(async (transaction) => …)',
+    'open-transaction': '{ transaction }',
     serializable: "sequelize.transaction({ isolationLevel: 'SERIALIZABLE' }, async (transaction) => …)",
     index: (columns) => `indexes: [{ unique: true, fields: [${quotedIn(columns)}] }]`,
   },
@@ -54,6 +61,7 @@ const terms: Readonly<Record<DataLibrary, Terms>> = {
     lock: ".for('update')",
     lockOf: (table) => `.for('update', { of: ${table} })`,
     transaction: 'db.transaction(async (tx) => …)',
+    'open-transaction': 'its tx',
     serializable: "db.transaction(async (tx) => …, { isolationLevel: 'serializable' })",
     index: (columns) => `unique().on(${columns.map((one) => `table.${one}`).join(', ')})`,
   },
@@ -61,6 +69,7 @@ const terms: Readonly<Record<DataLibrary, Terms>> = {
     lock: '.forUpdate()',
     lockOf: (table) => `.forUpdate('${table}')`,
     transaction: 'knex.transaction(async (trx) => …)',
+    'open-transaction': 'its trx',
     serializable: "knex.transaction(async (trx) => …, { isolationLevel: 'serializable' })",
     index: (columns) => `table.unique([${quotedIn(columns)}])`,
   },
@@ -68,6 +77,7 @@ const terms: Readonly<Record<DataLibrary, Terms>> = {
     lock: 'FOR UPDATE',
     lockOf: (table) => `FOR UPDATE OF ${table}`,
     transaction: 'BEGIN and COMMIT on one connection',
+    'open-transaction': 'its connection',
     serializable: 'SET TRANSACTION ISOLATION LEVEL SERIALIZABLE',
     index: (columns, table) => `ALTER TABLE ${table} ADD UNIQUE (${columns.join(', ')})`,
   },
@@ -93,6 +103,12 @@ export function codeOf(
   return isOfSession ? `with_for_update=${hasJoin ? `{"of": <the model of ${table}>}` : 'True'}` : lock;
 }
 
+const TRANSACTIONS = {
+  transaction: 'one transaction',
+  'open-transaction': 'the transaction that the request has open on another connection',
+  serializable: 'one serializable transaction',
+};
+
 const ERRORS = {
   duplicate: 'The loser of the race then gets the error of a duplicate key, which the code has to handle.',
   serialization: 'The loser of the race then gets a serialization failure, so the code has to repeat its transaction.',
@@ -102,9 +118,7 @@ const ERRORS = {
 export function sentenceOfFix({ changes, newErrors = [] }: TriedFix): string {
   const sentences = groupsOf(changes, ({ kind, code }) => `${kind} ${code}`).map(sentenceOfChanges);
   // These two refuse a lock outside a transaction.
-  const isStrict = changes.some(
-    ({ kind, library }) => kind === 'transaction' && ['django', 'typeorm'].includes(library),
-  );
+  const isStrict = changes.some(({ kind, library }) => kind !== 'lock' && ['django', 'typeorm'].includes(library));
   if (isStrict && changes.some(({ kind }) => kind === 'lock'))
     sentences.push('Other callers of that read then need a transaction too.');
   return [...sentences, ...newErrors.map((error) => ERRORS[error])].join(' ');
@@ -124,9 +138,8 @@ function sentenceOfChanges(changes: readonly [FixChange, ...FixChange[]]): strin
     return `Lock the row of ${table} ${listed(places)}, using ${code}.`;
   }
   const commits = changes.flatMap((one) => one.commits ?? []).flatMap((one) => placeOf(one) ?? []);
-  const transaction = kind === 'serializable' ? 'one serializable transaction' : 'one transaction';
   const removal = commits.length > 0 ? ` Remove the commit at ${listed(commits)}.` : '';
-  return `Put ${listed(changes.map(spanOf))} into ${transaction}, using ${code}.${removal}`;
+  return `Put ${listed(changes.map(spanOf))} into ${TRANSACTIONS[kind]}, using ${code}.${removal}`;
 }
 
 function spanOf(change: FixChange): string {

@@ -108,6 +108,8 @@ export interface Repair {
   }[];
   /** The shapes that follow these transactions. Each ends them too, as where a check has made a request skip its last write. */
   readonly later?: readonly string[];
+  /** While a request has an open transaction, its calls on other connections run inside that. */
+  readonly joinsOpenTransactions?: boolean;
   /** Of all transactions. */
   readonly isSerializable?: boolean;
 }

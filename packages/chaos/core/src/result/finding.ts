@@ -50,8 +50,8 @@ const codePlaceSchema = frameSchema.extend({
 const dataLibraries = ['django', 'sqlalchemy', 'prisma', 'typeorm', 'sequelize', 'drizzle', 'knex', 'sql'] as const;
 
 const fixChangeSchema = frameSchema.extend({
-  /** `transaction` and `serializable` begin at their line. */
-  kind: z.enum(['lock', 'transaction', 'unique-index', 'serializable']),
+  /** A transaction begins at its line. `open-transaction` moves calls into one that their request already has on another connection. */
+  kind: z.enum(['lock', 'transaction', 'open-transaction', 'unique-index', 'serializable']),
   /** Of a lock or an index. */
   table: z.string().optional(),
   /** Of an index. */

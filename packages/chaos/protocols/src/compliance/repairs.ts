@@ -113,6 +113,24 @@ export function repairCompliance(open: (port: number) => Promise<SqlClient>, con
       for (const { sql } of [one, two, three]) expect(await sql(READ)).toEqual([{ cents: 40 }]);
     });
 
+    test.each([
+      ['commit', 40],
+      ['rollback', 100],
+    ])('calls on other connections join the open transaction, and share its %s', async (end, cents) => {
+      const [owner, one, two] = [await open(link.port), await open(link.port), await open(link.port)];
+      await repair({ locks: [SHAPE], joinsOpenTransactions: true });
+      await owner.sql('begin');
+      await one.sql(READ);
+      for (const text of ['begin', 'update purses set cents = 40', 'commit']) await two.sql(text);
+      await link.tap.endTransactions!('commit');
+      expect([await direct.sql(READ), await isLocked()]).toEqual([[{ cents: 100 }], true]);
+      await owner.sql(end);
+      await link.tap.repair!(null);
+
+      for (const { sql } of [owner, one, two]) expect(await sql(READ)).toEqual([{ cents }]);
+      expect([await isLocked(), (await read()).inTransaction]).toEqual([false, []]);
+    });
+
     test('a request that skips its last write frees its lock with its next statement, on any connection', async () => {
       const [one, two] = [await open(link.port), await open(link.port)];
       await two.sql('begin');

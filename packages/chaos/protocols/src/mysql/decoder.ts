@@ -103,6 +103,7 @@ export function decoder(session: Session): Decoder {
       { fail: (bytes) => fail(sent, request, bytes), split: canSplit(sent) ? split : undefined },
     );
     if (prepared) prepared.hasLongData = false;
+    if (prepared && tap) tap.hasPrepared = true;
   }
 
   const query = (text: string): string => queryOf(text, capabilities);

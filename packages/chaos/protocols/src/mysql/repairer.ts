@@ -58,6 +58,10 @@ export class MysqlRepairer implements Repairer {
     return Buffer.concat(all.slice(hidden));
   }
 
+  setGuest(isGuest: boolean): void {
+    this.#session.setGuest(isGuest);
+  }
+
   endTransaction(how: 'commit' | 'rollback'): void {
     this.#sendOwn(this.#session.end(how));
   }

@@ -39,6 +39,8 @@ interface Batch {
   endedBy?: string;
   /** A Flush has followed its last statement, so the caller may wait for the result. */
   isFlushed?: boolean;
+  /** It prepares a statement for a later call, or uses one by its name. */
+  leavesStatement?: boolean;
   /** Its portal has more rows. */
   isSuspended?: boolean;
   work?: Work;
@@ -175,7 +177,7 @@ export class Batches {
   #read(batch: Batch, type: string, body: string): void {
     const [one = '', two = ''] = 'QPBEC'.includes(type) ? body.split('\0', 2) : [];
     if (type === 'P') remember(this.#prepared, one, { parse: body, sql: clipped(two), statements: this.#parse(two) });
-    if (type === 'P' && one !== '' && this.#session.tap) this.#session.tap.hasPrepared = true;
+    if (type === 'P' || type === 'B') batch.leavesStatement = type === 'P' || two !== '';
     if (type === 'C') (one.startsWith('S') ? this.#prepared : this.#portals).delete(one.slice(1));
     if (type === 'E') this.#add(batch, this.#portals.get(one) ?? this.#parse('fetch'), one.length + 10);
     if (type === 'F') this.#add(batch, this.#parse('select fastpath()'), Number.POSITIVE_INFINITY);
@@ -216,6 +218,7 @@ export class Batches {
 
   #describe(batch: Batch): void {
     const { call, statements, endedBy, follows, pipeline } = batch;
+    if (batch.leavesStatement && this.#session.tap) this.#session.tap.hasPrepared = true;
     const work = batch.work ?? batch.release;
     const isPreparing = statements.length === 0 && (endedBy === 'S' || endedBy === 'next');
     // Behind another call of a pipeline, the state of the transaction is not known yet.

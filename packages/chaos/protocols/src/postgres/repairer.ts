@@ -59,6 +59,10 @@ export class PostgresRepairer implements Repairer {
     return Buffer.concat(this.#responses.add(bytes).flatMap((one) => this.#response(one)));
   }
 
+  setGuest(isGuest: boolean): void {
+    this.#session.setGuest(isGuest);
+  }
+
   endTransaction(how: 'commit' | 'rollback'): void {
     if (this.#isCallerDone) this.#sendOwn(this.#session.end(how));
   }

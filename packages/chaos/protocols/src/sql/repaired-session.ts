@@ -103,6 +103,13 @@ export class RepairedSession {
     return this.#isComplete ? this.end('commit') : [];
   }
 
+  /** A guest is another caller, whose statements run in the open transaction of this one. */
+  setGuest(isGuest: boolean): void {
+    this.#kept = isGuest ? { first: '', seen: 0 } : undefined;
+    this.#isCallerInTransaction = !isGuest;
+    this.#hasCallerWritten = !isGuest;
+  }
+
   /** A caller that has a transaction of its own ends the kept one with that. */
   end(how: 'commit' | 'rollback'): readonly string[] {
     const own = this.hidesTransaction ? [how, ...(this.#owesAutocommit ? [AUTOCOMMIT_ON] : [])] : [];

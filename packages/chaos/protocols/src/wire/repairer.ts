@@ -11,6 +11,8 @@ export interface Repairer {
   responses(bytes: Buffer): Buffer;
   /** Ends a transaction that it has begun, unless a call is under way. */
   endTransaction(how: 'commit' | 'rollback'): void;
+  /** True: the next statements come from another caller, and run in the open transaction. False: its own caller is back. */
+  setGuest(isGuest: boolean): void;
   /** The server has an open transaction that the caller does not know of. */
   readonly hidesTransaction: boolean;
   /** The server has yet to respond to one of its own statements. */

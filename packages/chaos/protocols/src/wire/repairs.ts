@@ -4,7 +4,7 @@
  * A transaction belongs to one connection, but a pool may give a request another one for each statement. Its UPDATE would then wait
  * for the lock that the repair has taken for its own SELECT. So while the proxy keeps a transaction open on an idle connection, the
  * next caller changes servers with that connection. A race runs one request at a time, so that caller is the same request, unless a
- * hold has begun meanwhile.
+ * hold has begun meanwhile. In the same way, a caller becomes the guest of a transaction that the application has open.
  */
 import { setTimeout } from 'node:timers/promises';
 import type { Repair } from '@qflow/core';
@@ -22,6 +22,8 @@ export class Repairs {
   #watchdog: NodeJS.Timeout | undefined;
   /** During a hold: the servers that keep a transaction of the held request. */
   #ofHeld: readonly TappedConnection[] | undefined;
+  /** By each server that has a guest: the caller whose transaction it runs. */
+  readonly #owners = new Map<TappedConnection, TappedConnection>();
 
   constructor(connections: ReadonlySet<TappedConnection>) {
     this.#connections = connections;
@@ -40,7 +42,9 @@ export class Repairs {
   /** Resolves once the servers have ended them, so that a reading of the stores shows their writes. */
   async endTransactions(how: 'commit' | 'rollback'): Promise<void> {
     const all = [...this.#connections];
-    for (const { repairer, caller } of all) if (caller.isBetweenCalls) repairer?.endTransaction(how);
+    for (const server of this.#owners.keys()) if (server.hasEnded) this.#owners.delete(server);
+    for (const { repairer, caller } of all.filter((one) => !this.#owners.has(one)))
+      if (caller.isBetweenCalls) repairer?.endTransaction(how);
     const isWaiting = () => all.some(({ repairer, hasEnded }) => repairer?.isWaiting && !hasEnded);
     for (let waitedMs = 0; waitedMs < END_WITHIN_MS && isWaiting(); waitedMs++) await setTimeout(1);
     this.#giveServersBack();
@@ -49,6 +53,11 @@ export class Repairs {
   /** A repairer can only come or go between two calls, when no message is under way. */
   beforeRequest(connection: TappedConnection): void {
     if (this.#repair === undefined && connection.repairer === undefined) return;
+    const [home] = [...this.#owners].find(([, owner]) => owner === connection) ?? [];
+    if (home !== undefined) {
+      this.#returnTo(home, connection);
+      return;
+    }
     if (this.#repair === undefined) this.#giveServersBack();
     const { last, server } = connection;
     if (last === undefined || !connection.isBetweenCalls || server.repairer?.isIdle === false) return;
@@ -61,36 +70,55 @@ export class Repairs {
       toServer: server.toServer,
       isInTransaction: last.isInTransaction,
     });
-    const keeper = this.#keeperFor(connection);
-    if (keeper !== undefined) {
-      join(keeper.caller, server);
-      join(connection, keeper);
-    }
+    this.#visitKeeper(connection);
   }
 
   /** The decoder has read a call, and no server has got it yet. */
   beforeCall(connection: TappedConnection, shape: string): void {
     if (!this.#repair?.later?.includes(shape)) return;
-    for (const { repairer, caller } of this.#keepers())
+    for (const { repairer, caller } of this.#keepers().filter((one) => !this.#owners.has(one)))
       if (caller.isBetweenCalls || (caller === connection && connection.open.length === 1))
         repairer?.endTransaction('commit');
   }
 
-  /** The servers with a transaction that the proxy keeps open, without those of a held request. */
+  /** The servers with a transaction that other callers may join, without those of a held request. */
   #keepers(): readonly TappedConnection[] {
     const all = [...this.#connections];
-    const keepers = all.filter(({ repairer }) => repairer?.hidesTransaction);
+    const joins = this.#repair?.joinsOpenTransactions;
+    const keepers = all.filter(
+      ({ repairer, caller }) => repairer?.hidesTransaction || (joins && repairer && caller.last?.isInTransaction),
+    );
     this.#ofHeld = all.some(({ isHeld }) => isHeld) ? (this.#ofHeld ?? keepers) : undefined;
     return keepers.filter((one) => !this.#ofHeld?.includes(one));
   }
 
-  /** The server with the open transaction of the request that now uses this connection. */
-  #keeperFor(connection: TappedConnection): TappedConnection | undefined {
+  /** Leads a caller to the server with the open transaction of its request. */
+  #visitKeeper(connection: TappedConnection): void {
     const keepers = this.#keepers();
-    if (!isFree(connection) || connection.server.repairer?.hidesTransaction !== false) return undefined;
-    return keepers.find(
-      ({ caller, link, database }) => isFree(caller) && link === connection.link && database === connection.database,
+    const isFree = canMove(connection) && !connection.last?.isInTransaction;
+    if (!isFree || connection.server.repairer?.hidesTransaction) return;
+    const keeper = keepers.find(
+      ({ caller, link, database }) => canMove(caller) && link === connection.link && database === connection.database,
     );
+    if (keeper === undefined) return;
+    if (!keeper.repairer!.hidesTransaction) {
+      // A guest that is in a transaction of its own has to stay.
+      if (this.#owners.has(keeper)) return;
+      this.#owners.set(keeper, keeper.caller);
+      keeper.repairer!.setGuest(true);
+    }
+    move(connection, keeper);
+  }
+
+  #returnTo(home: TappedConnection, owner: TappedConnection): void {
+    // Without its transaction, its statement would commit at once.
+    if (!home.caller.isBetweenCalls) {
+      owner.reset();
+      return;
+    }
+    this.#owners.delete(home);
+    home.repairer?.setGuest(false);
+    move(owner, home);
   }
 
   #giveServersBack(): void {
@@ -111,9 +139,15 @@ export class Repairs {
   }
 }
 
-/** It has no state on its server, and so may get another one. */
-const isFree = ({ isBetweenCalls, last, hasPrepared, server }: TappedConnection): boolean =>
-  isBetweenCalls && !last?.isInTransaction && !hasPrepared && server.repairer?.isIdle === true;
+/** No call and no prepared statement ties it to its server. */
+const canMove = ({ isBetweenCalls, hasPrepared, server }: TappedConnection): boolean =>
+  isBetweenCalls && !hasPrepared && server.repairer?.isIdle === true;
+
+/** The present caller of that server gets the other one in exchange. */
+function move(caller: TappedConnection, server: TappedConnection): void {
+  join(server.caller, caller.server);
+  join(caller, server);
+}
 
 function join(caller: TappedConnection, server: TappedConnection): void {
   caller.server = server;

@@ -159,7 +159,6 @@ export class TappedConnection {
   /** The draft of `requests` is a call. */
   begin(description: Description, rewrites: Rewrites = {}): Trace {
     const trace = this.#add(description, rewrites);
-    this.hasPrepared ||= description.shape === 'prepare';
     if (this.#isStopped) return trace;
     this.beforeCall?.(description.shape);
     const trap = this.#recorder.trapOn(this.link);
