@@ -39,7 +39,8 @@ export function spanOf(
   first: readonly Frame[],
   last: readonly Frame[],
 ): readonly [from?: Frame | undefined, until?: Frame | undefined] {
-  for (const from of first) {
+  // Two functions without a name cannot be told apart.
+  for (const from of first.filter((frame) => frame.function !== undefined)) {
     const until = last.find(({ file, function: name }) => file === from.file && name === from.function);
     // One helper that sends both calls on the same line is no such function.
     if (until !== undefined && (from.line ?? 0) < (until.line ?? 0)) return [from, until];

@@ -11,6 +11,7 @@ import { uniq, uniqBy } from 'es-toolkit';
 import type { CaseRequest } from '../cases/case.ts';
 import type { Occurrence } from '../findings/occurrence.ts';
 import { locksRows, writesBesideTransaction } from '../findings/transactions.ts';
+import { wrongRowsIn } from '../findings/wrong-rows.ts';
 import type { ForeignKey } from '../instruments/state/stores.ts';
 import { type Call, isAmong, isSameTable, plainTable } from '../instruments/trace/call.ts';
 import { isStatement } from '../instruments/trace/statement.ts';
@@ -55,14 +56,16 @@ export function candidatesOfRace(
   return [...locks, ...withErrors].filter(({ changes }) => changes.length > 0);
 }
 
-/** A transaction should be short. So it ends with the last write that can make the stale read wrong, if the request has one. */
-function sideOf({ requests = [] }: Occurrence, lane: 0 | 1, stale: Call, isOfJob: boolean): Side {
+/** A transaction should be short. So it ends with the last write to the tables of the stale read, or to a row that the race leaves wrong. */
+function sideOf(occurrence: Occurrence, lane: 0 | 1, stale: Call, isOfJob: boolean): Side {
+  const { requests = [] } = occurrence;
+  const changed = wrongRowsIn(occurrence).flatMap(({ kind, table }) => (kind === 'changed' ? table : []));
   const request = requests[lane]!;
   const contested = requests[1 - lane]!.calls.flatMap(({ writes }) => writes);
   const all = request.calls.filter((call) => isSql(call) && call.isOfJob === isOfJob && isStatement(call));
   const writes = all.slice(all.indexOf(stale) + 1).filter(({ kind }) => kind === 'write');
   const last =
-    writes.findLast((call) => call.writes.some((table) => isAmong(table, stale.touches))) ??
+    writes.findLast((call) => call.writes.some((table) => isAmong(table, [...stale.touches, ...changed]))) ??
     writes.at(-1) ??
     all.at(-1);
   return { lane, request, contested, calls: all.slice(0, all.indexOf(last!) + 1) };

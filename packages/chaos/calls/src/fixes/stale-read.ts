@@ -8,24 +8,27 @@ import { type Call, isAmong, isSame } from '../instruments/trace/call.ts';
 
 const MOST_TRIES = 8;
 
-/** The reads of the held request up to its hold, in tables that the other request writes. */
-export function checksBefore(
-  { requests = [] }: Occurrence,
-  { held, point }: NonNullable<Rerun['hold']>,
-): readonly Call[] {
+type Hold = NonNullable<Rerun['hold']>;
+
+/** The calls of the held request up to its hold: its commits, and its reads of tables that the other request writes. */
+function pointsBefore({ requests = [] }: Occurrence, { held, point }: Hold): readonly Call[] {
   const calls = requests[held]?.calls ?? [];
   const written = requests[1 - held]?.calls.flatMap(({ writes }) => writes) ?? [];
+  const isCheck = ({ kind, touches }: Call): boolean => kind === 'read' && touches.some((one) => isAmong(one, written));
   return calls
     .slice(0, calls.findIndex((call) => isSame(call, point)) + 1)
-    .filter(({ kind, isOfJob }) => kind === 'read' && isOfJob === point.isOfJob)
-    .filter(({ touches }) => touches.some((table) => isAmong(table, written)));
+    .filter((call) => call.isOfJob === point.isOfJob && (call.isDurable || isCheck(call)));
 }
+
+export const checksBefore = (occurrence: Occurrence, hold: Hold): readonly Call[] =>
+  pointsBefore(occurrence, hold).filter(({ kind }) => kind === 'read');
 
 /**
  * Finds the read that goes stale in a race: the earliest one after which a hold shows that race.
  *
  * A request finds a bin, and its `save()` reads the bin once more before the update. A hold after either read loses an update, so
  * the later read is not the cause. The search moves the hold back from read to read, until the race no longer shows.
+ * If the last hold that shows it follows a commit, the race is about that commit, and no read has gone stale.
  */
 export async function withStaleRead(occurrence: Occurrence, rerun: Rerun): Promise<Occurrence> {
   const { hold } = rerun;
@@ -37,9 +40,9 @@ export async function withStaleRead(occurrence: Occurrence, rerun: Rerun): Promi
     );
   }
   let earliest: Call | undefined;
-  for (const read of checksBefore(occurrence, hold).toReversed().slice(0, MOST_TRIES)) {
-    if (!isSame(read, hold.point) && !(await showsRace(read))) break;
-    earliest = read;
+  for (const point of pointsBefore(occurrence, hold).toReversed().slice(0, MOST_TRIES)) {
+    if (!isSame(point, hold.point) && !(await showsRace(point))) break;
+    earliest = point;
   }
   const stopping = stoppingReadOf(occurrence, hold.held);
   const stale = checksBefore(occurrence, hold).find(
@@ -51,10 +54,17 @@ export async function withStaleRead(occurrence: Occurrence, rerun: Rerun): Promi
   return { ...occurrence, staleRead };
 }
 
-/** Of an error: the read that stops a request when it runs second. A later check may keep a hold there from showing that error. */
-function stoppingReadOf({ violation, callsAsSecond }: Occurrence, lane: number): Call | undefined {
-  const calls = violation.rule === 'error-in-race' ? (callsAsSecond?.[lane] ?? []) : [];
-  return calls.some(({ kind }) => kind === 'write') ? undefined : calls.findLast(({ kind }) => kind === 'read');
+/** A later check may keep a hold after this read from showing the race, as where the stock of a test suffices for one order. */
+function stoppingReadOf(occurrence: Occurrence, lane: number): Call | undefined {
+  return isStoppedAsSecond(occurrence, lane) ? occurrence.callsAsSecond![lane]!.findLast(isRead) : undefined;
+}
+
+const isRead = ({ kind }: Call): boolean => kind === 'read';
+
+/** Whether a check refuses it after the other request. Its very first read does not count: that is its session, which others do not share. */
+export function isStoppedAsSecond({ callsAsSecond }: Occurrence, lane: number): boolean {
+  const calls = callsAsSecond?.[lane] ?? [];
+  return calls.filter(isRead).length > 1 && !calls.some(({ kind }) => kind === 'write');
 }
 
 const tablesOf = (occurrence: Occurrence): string =>

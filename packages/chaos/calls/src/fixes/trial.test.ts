@@ -31,6 +31,7 @@ interface Story {
   readonly ofEarlierHold?: Attempt;
   readonly keepsReferences?: boolean;
   readonly isKnown?: boolean;
+  readonly race?: Partial<Occurrence>;
 }
 
 function tried({
@@ -40,6 +41,7 @@ function tried({
   ofEarlierHold = NOTHING,
   keepsReferences = true,
   isKnown = false,
+  race,
 }: Story) {
   const request = { name: 'POST /spend', calls };
   const rerun = {
@@ -50,7 +52,7 @@ function tried({
     relearn: async () => undefined,
   } as Partial<Rerun> as Rerun;
   const instruments = { recorder: { underRepair: (_: unknown, work: () => unknown) => work() } } as Instruments;
-  const occurrence = { violation: { rule: 'both-accepted' } } as Occurrence;
+  const occurrence = { violation: { rule: 'both-accepted' }, ...race } as Occurrence;
   const candidate = { name: kind, changes: [{ kind, lane: 0, request, call: calls[1]! } as const] };
   return new Trial(instruments, candidate, [{ occurrence, rerun }]).run(() => isKnown);
 }
@@ -67,6 +69,25 @@ test.each<[string, Story]>([
 ])('a repair does not work where %s', async (_, story) => {
   expect(await tried(story)).toBeUndefined();
 });
+
+test.each([
+  [1, true],
+  [2, false],
+])(
+  'a lock has to stop the second request where a serial order does (%i reach the later check)',
+  async (times, works) => {
+    const [session, check, stock, write] = sqlCalls(
+      ...['users', 'cards', 'cards where stock'].map((rest) => `select * from ${rest}`),
+      'update cards set cents = ?',
+    ) as [Call, Call, Call, Call];
+    const request = { name: 'POST /spend', calls: [session, check, stock, write] };
+    const asSecond = [session, check];
+    const steps = callSteps([...asSecond, ...asSecond, ...Array(times).fill(stock), write], () => 0);
+    const race = { requests: [request, request], callsAsSecond: [asSecond, asSecond] };
+
+    expect((await tried({ race, ofCase: { ...NOTHING, steps } })) !== undefined).toBe(works);
+  },
+);
 
 test.each<[string, Story, readonly string[]]>([
   ['all passes', {}, []],

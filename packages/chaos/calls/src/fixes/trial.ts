@@ -1,13 +1,13 @@
 import type { TriedFix } from '@qflow/core';
 import type { Attempt, Rerun, RerunOptions } from '../cases/case.ts';
 import { EditRefused } from '../cases/data.ts';
-import { refusedCallOf } from '../cases/steps.ts';
 import type { Violation } from '../cases/violation.ts';
 import type { Occurrence } from '../findings/occurrence.ts';
 import { isFailure } from '../findings/policy.ts';
 import type { Instruments } from '../instruments/harness/instruments.ts';
-import { type Call, isSame } from '../instruments/trace/call.ts';
+import { type Call, countOf, isAmong, isSame } from '../instruments/trace/call.ts';
 import { type Candidate, type Change, repairOf } from './candidate.ts';
+import { isStoppedAsSecond } from './stale-read.ts';
 
 type NewError = NonNullable<TriedFix['newErrors']>[number];
 
@@ -26,7 +26,8 @@ export interface Success {
 /**
  * Applies one repair to the failed cases of one finding and one pair of requests. It works if three things hold:
  *
- * 1. Each of these cases passes. The loser of a race may get the error that an index or SERIALIZABLE gives by design.
+ * 1. Each of these cases passes, and the check that refuses in a serial order does so there too. With an index or SERIALIZABLE,
+ *    the loser of a race may get their error instead.
  * 2. Two further holds show no new failure, and not the finding. One follows the changed call, since a new lock may deadlock with one
  *    that the other request takes first. One follows the last commit before that call, where the race may begin already.
  * 3. The runs without a race or a fault end as before.
@@ -83,7 +84,7 @@ export class Trial {
   }
 
   #passes(attempt: Attempt | null, isKnown = (_: Violation) => false): boolean {
-    if (attempt === null || attempt.isSkipped) return false;
+    if (attempt === null || attempt.isSkipped || this.#bothPassCheck(attempt)) return false;
     return attempt.violations.filter(isFailure).every((violation) => {
       const error = this.#newErrorOf(violation, attempt);
       if (error !== undefined) this.#newErrors.add(error);
@@ -94,9 +95,31 @@ export class Trial {
     });
   }
 
+  /** Whether both requests get past the check that stops the second of a serial order. A later check may then save only this data. */
+  #bothPassCheck({ steps }: Attempt): boolean {
+    const [{ occurrence }] = this.#cases;
+    const { requests = [], callsAsSecond = [], violation } = occurrence;
+    const letsBothRun = this.#candidate.changes.some(({ kind }) => kind === 'unique-index' || kind === 'serializable');
+    if (
+      letsBothRun ||
+      violation.rule === 'error-in-race' ||
+      ![0, 1].every((lane) => isStoppedAsSecond(occurrence, lane))
+    )
+      return false;
+    const written = requests.flatMap(({ calls }) => calls.flatMap(({ writes }) => writes));
+    const reads = steps.flatMap(({ call }) =>
+      call?.kind === 'read' && call.touches.some((table) => isAmong(table, written)) ? call : [],
+    );
+    return !requests.some(({ calls }, first) => {
+      const serial = [...calls, ...callsAsSecond[1 - first]!];
+      return reads.every((read) => countOf(read, calls) === 0 || countOf(read, reads) <= countOf(read, serial));
+    });
+  }
+
   #newErrorOf(violation: Violation, { steps }: Attempt): NewError | undefined {
     if (violation.rule !== 'error-in-race') return undefined;
-    const { error, protocol } = refusedCallOf(steps, Number(violation.sender === 'B')) ?? {};
+    const sender = Number(violation.sender === 'B');
+    const { error, protocol } = steps.findLast(({ lane, call }) => lane === sender && call?.error)?.call ?? {};
     const has = (wanted: Change['kind']): boolean => this.#candidate.changes.some(({ kind }) => kind === wanted);
     if (error === 'duplicate' && has('unique-index')) return 'duplicate';
     // MySQL makes SERIALIZABLE from shared locks, so its conflicts are deadlocks.

@@ -29,6 +29,14 @@ test('the lock of a join leaves the other tables out', () => {
   expect(code).toBe(".forUpdate('cards')");
 });
 
+test('an index in SQL quotes the names that PostgreSQL would fold', () => {
+  const index = { kind: 'unique-index', library: 'sql', table: 'Card', columns: ['shop', 'ownerId'] } as const;
+
+  expect(codeOf({ ...index, columns: [...index.columns] }, sqlCalls('select')[0]!)).toBe(
+    'ALTER TABLE "Card" ADD UNIQUE (shop, "ownerId")',
+  );
+});
+
 test('a transaction stands in the innermost function that leads to both its calls', () => {
   const helper = at(3, 'query', 'db.py');
 

@@ -94,7 +94,10 @@ export function codeOf(
 ): string {
   const { kind, library, table = '', columns = [] } = change;
   const own = terms[library];
-  if (kind === 'unique-index') return own.index(columns, table);
+  // PostgreSQL reads a name without quotes in lower case.
+  const spelled = (name: string): string =>
+    library === 'sql' && call.protocol === 'postgres' && /[^a-z0-9_]/.test(name) ? `"${name}"` : name;
+  if (kind === 'unique-index') return own.index(columns.map(spelled), spelled(table));
   if (kind !== 'lock') return own[kind];
   const hasJoin = call.protocol === 'postgres' && call.touches.length > 1 && / join |…/.test(call.shape);
   const lock = hasJoin ? own.lockOf(table) : own.lock;
@@ -138,14 +141,16 @@ function sentenceOfChanges(changes: readonly [FixChange, ...FixChange[]]): strin
     return `Lock the row of ${table} ${listed(places)}, using ${code}.`;
   }
   const commits = changes.flatMap((one) => one.commits ?? []).flatMap((one) => placeOf(one) ?? []);
+  const each = uniq(changes.map(spanOf)).length > 1 && kind !== 'open-transaction' ? ' each' : '';
   const removal = commits.length > 0 ? ` Remove the commit at ${listed(commits)}.` : '';
-  return `Put ${listed(changes.map(spanOf))} into ${TRANSACTIONS[kind]}, using ${code}.${removal}`;
+  return `Put ${listed(changes.map(spanOf))} into ${TRANSACTIONS[kind]}${each}, using ${code}.${removal}`;
 }
 
 function spanOf(change: FixChange): string {
   const { until = {} } = change;
   const [from, to] = [placeOf(change), placeOf(until)];
-  if (from === undefined || to === undefined) return 'these calls';
+  if (from === undefined) return 'these calls';
+  if (to === undefined) return `the calls from ${from} to the last write`;
   if (from === to) return `the calls at ${from}`;
   return `the calls from ${from} to ${until.file === change.file ? `line ${until.line}` : to}`;
 }

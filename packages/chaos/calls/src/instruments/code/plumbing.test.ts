@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isInBranchForTests, isRelay } from './plumbing.ts';
+import { isInBranchForTests, isRelay, spellsSql } from './plumbing.ts';
 
 const linesInBranch = (source: string): readonly string[] =>
   source
@@ -37,4 +37,12 @@ test.each([
   ['order.save()', false],
 ])('whether "%s" only passes a call on', (text, expected) => {
   expect(isRelay(text)).toBe(expected);
+});
+
+test.each([
+  ['conn.execute(sa.text(query), values)', true],
+  ['db.query("select cents from cards where id = $1")', true],
+  ['session.execute(select(Card).where(text("cents > 0")))', false],
+])('%s spells SQL: %s', (source, isSql) => {
+  expect(spellsSql(source)).toBe(isSql);
 });

@@ -29,9 +29,11 @@ export function withoutExecuteWrappers(frames: readonly SourceFrame[]): readonly
   return frames.slice(Math.max(0, depth));
 }
 
-/** Whether a statement of the source has a string that begins as SQL does. */
+/** Whether a statement of the source has a string that begins as SQL does, or sends one through SQLAlchemy's `text`. */
 export const spellsSql = (text: string): boolean =>
-  /["'`]\s*(?:select\s.*\bfrom|insert\s+into|update\s+\S+\s+set|delete\s+from)\s/i.test(text);
+  /\bexecute\(\s*(?:\w+\.)?text\(|["'`]\s*(?:select\s.*\bfrom|insert\s+into|update\s+\S+\s+set|delete\s+from)\s/i.test(
+    text,
+  );
 
 /** The whole condition asks for the environment of tests. Any further term might also hold in production. */
 const branchForTests =
