@@ -71,5 +71,8 @@ test('Prisma 7 with its adapter for pg: the bug fails, and its twin has no findi
     stdio: 'pipe',
   });
 
-  expectOnlyTheBug(await run());
+  const ran = await run();
+
+  expectOnlyTheBug(ran);
+  expect(ran.failures[0]!.fix?.changes[0], ran.said).toMatchObject({ kind: 'lock', library: 'prisma', line: 12 });
 });
