@@ -143,7 +143,11 @@ export class CaseRunner {
     const rerun = one.rerun?.();
     for (const [place, own] of occurrences.entries()) {
       const isWorth = isFailure(own.violation) && !findings.has(own) && !findings.isInBaseline(own) && !this.#isOver;
-      if (isWorth && canRerun(own, rerun)) occurrences[place] = await withStaleRead(own, rerun);
+      if (isWorth && canRerun(own, rerun))
+        // An abort must not lose a finding that has been confirmed.
+        occurrences[place] = await withStaleRead(own, rerun).catch((thrown) =>
+          context.run.signal.aborted ? own : Promise.reject(thrown),
+        );
     }
     const failures = occurrences.filter((occurrence) =>
       findings.add(occurrence, counted, one.result.id, one.result.endpoint),

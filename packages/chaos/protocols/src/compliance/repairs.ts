@@ -141,6 +141,17 @@ export function repairCompliance(open: (port: number) => Promise<SqlClient>, con
       expect(await link.tap.repair!(null)).toBe(true);
     });
 
+    test('no transaction of a repair outlasts it, even that of a held call', async () => {
+      const { sql } = await open(link.port);
+      await repair({ locks: [SHAPE], transactions: [FROM_READ] });
+      await trap('hold', SHAPE);
+      const failing = expect(sql(READ)).rejects.toThrow();
+      await trapped();
+      await link.tap.repair!(null);
+      await failing;
+      await until(async () => !(await isLocked()));
+    });
+
     test('a repair ends by itself where a request waits for its own lock', async () => {
       const [one, two] = [await open(link.port), await open(link.port)];
       await two.sql('begin');

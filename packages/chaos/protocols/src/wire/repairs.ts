@@ -32,11 +32,18 @@ export class Repairs {
   /** Resolves with whether the last repair was still in force. */
   async set(repair: Repair | null): Promise<boolean> {
     const hasLasted = this.#repair !== undefined;
-    clearInterval(this.#watchdog);
+    await this.#end();
+    // No later case may run in a transaction of this repair, or on another connection's server.
+    for (const one of this.#connections) if (one.repairer?.hidesTransaction || one.server !== one) one.reset();
     this.#repair = repair ?? undefined;
     if (repair !== null) this.#watchdog = setInterval(() => this.#endIfStalled(), STALLED_MS / 10).unref();
-    await this.endTransactions('rollback');
     return hasLasted;
+  }
+
+  #end(): Promise<void> {
+    clearInterval(this.#watchdog);
+    this.#repair = undefined;
+    return this.endTransactions('rollback');
   }
 
   /** Resolves once the servers have ended them, so that a reading of the stores shows their writes. */
@@ -58,7 +65,6 @@ export class Repairs {
       this.#returnTo(home, connection);
       return;
     }
-    if (this.#repair === undefined) this.#giveServersBack();
     const { last, server } = connection;
     if (last === undefined || !connection.isBetweenCalls || server.repairer?.isIdle === false) return;
     if (this.#repair === undefined) {
@@ -135,7 +141,7 @@ export class Repairs {
     const all = [...this.#connections];
     const isStalled = ({ repairer, open: [call] }: TappedConnection): boolean =>
       repairer !== undefined && call !== undefined && machineNs() - call.startNs > STALLED_MS * 1e6;
-    if (all.some(isStalled) && !all.some(({ isHeld }) => isHeld)) void this.set(null);
+    if (all.some(isStalled) && !all.some(({ isHeld }) => isHeld)) void this.#end();
   }
 }
 
