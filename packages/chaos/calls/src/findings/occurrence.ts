@@ -16,6 +16,8 @@ export interface Occurrence<Rule extends RuleName = RuleName>
   readonly steps: readonly Step[];
   /** Of a race: the earliest read after which a hold has shown it. */
   readonly staleRead?: CallStep | undefined;
+  /** In its place: the commit after which a hold has shown it, while none after the read before that has. */
+  readonly earlyCommit?: CallStep | undefined;
 }
 
 export const isRace = ({ requests = [] }: Pick<Occurrence, 'requests'>): boolean => requests.length > 1;

@@ -20,6 +20,7 @@ export function adviceOnRace(occurrence: Occurrence, names: CallNames): string {
     ofWritesBesideTransaction(occurrence, names) ??
     ofReleasedLock(occurrence, names) ??
     ofLateRefusal(occurrence, names) ??
+    ofEarlyCommit(occurrence, names) ??
     ofStaleRead(occurrence, names) ??
     ONE_AT_A_TIME
   );
@@ -57,6 +58,10 @@ function ofLateRefusal(occurrence: Occurrence, names: CallNames): string | undef
     `A unique constraint refuses the ${names.of(failed)}, but the earlier ${names.of(kept)} stays. Let that refusal undo the earlier writes too.`
   );
 }
+
+const ofEarlyCommit = ({ earlyCommit }: Occurrence, names: CallNames): string | undefined =>
+  earlyCommit &&
+  `The other request meets the ${names.of(earlyCommit, 'committed write')} before this one has finished. ${ONE_AT_A_TIME}`;
 
 function ofStaleRead(occurrence: Occurrence, names: CallNames): string | undefined {
   const read = decisiveCalls(occurrence).find(({ isCheck }) => isCheck)?.step;

@@ -39,9 +39,14 @@ export function spanOf(
   first: readonly Frame[],
   last: readonly Frame[],
 ): readonly [from?: Frame | undefined, until?: Frame | undefined] {
-  // Two functions without a name cannot be told apart.
-  for (const from of first.filter((frame) => frame.function !== undefined)) {
-    const until = last.find(({ file, function: name }) => file === from.file && name === from.function);
+  for (const [depth, from] of first.entries()) {
+    // Only their callers tell two functions without a name apart.
+    const until = last.find(
+      ({ file, function: name }, own) =>
+        file === from.file &&
+        name === from.function &&
+        (name !== undefined || isEqual(last.slice(own + 1), first.slice(depth + 1))),
+    );
     // One helper that sends both calls on the same line is no such function.
     if (until !== undefined && (from.line ?? 0) < (until.line ?? 0)) return [from, until];
   }

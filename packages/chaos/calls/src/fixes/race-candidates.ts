@@ -47,7 +47,7 @@ export function candidatesOfRace(
   if (!isSql(stale) || writesBesideTransaction(occurrence).length > 0) return [];
   const held = sideOf(occurrence, lane, stale, stale.isOfJob);
   const other = sideOf(occurrence, lane === 0 ? 1 : 0, stale, false);
-  const locks = readsToLock(held, stale, foreignKeys)
+  const locks = readsToLock(held, stale, foreignKeys, changedTablesOf(occurrence))
     .filter((read) => !wouldBlockItself(read, held))
     .map((read) => lockOf(read, held, other));
   // One error in place of another is no fix.
@@ -56,10 +56,13 @@ export function candidatesOfRace(
   return [...locks, ...withErrors].filter(({ changes }) => changes.length > 0);
 }
 
+const changedTablesOf = (occurrence: Occurrence): readonly string[] =>
+  wrongRowsIn(occurrence).flatMap(({ kind, table }) => (kind === 'changed' ? table : []));
+
 /** A transaction should be short. So it ends with the last write to the tables of the stale read, or to a row that the race leaves wrong. */
 function sideOf(occurrence: Occurrence, lane: 0 | 1, stale: Call, isOfJob: boolean): Side {
   const { requests = [] } = occurrence;
-  const changed = wrongRowsIn(occurrence).flatMap(({ kind, table }) => (kind === 'changed' ? table : []));
+  const changed = changedTablesOf(occurrence);
   const request = requests[lane]!;
   const contested = requests[1 - lane]!.calls.flatMap(({ writes }) => writes);
   const all = request.calls.filter((call) => isSql(call) && call.isOfJob === isOfJob && isStatement(call));
@@ -84,8 +87,13 @@ const tableOf = ({ touches: [table = ''] }: Call): string => table;
 const askedBy = ({ shape }: Call): readonly string[] =>
   [...shape.matchAll(/(\w+) (?:= |in \()\?|\?(?:::\w+)? = (?:\w+\.)*(\w+)/g)].map(([, left, right]) => left ?? right!);
 
-/** The nearest to the stale read first. */
-function readsToLock({ calls, contested }: Side, stale: Call, foreignKeys: readonly ForeignKey[]): readonly Call[] {
+/** First the rows that the race has left wrong, since every request that can damage them needs them. Then the nearest to the stale read. */
+function readsToLock(
+  { calls, contested }: Side,
+  stale: Call,
+  foreignKeys: readonly ForeignKey[],
+  changed: readonly string[],
+): readonly Call[] {
   const own = stale.touches.filter((table) => isAmong(table, contested));
   const asked = askedBy(stale);
   // A read may also begin at the parent, and join its children.
@@ -103,7 +111,8 @@ function readsToLock({ calls, contested }: Side, stale: Call, foreignKeys: reado
     ...earlier.filter((call) => isAmong(tableOf(call), own) && coversStale(call)),
     ...earlier.filter((call) => isAmong(tableOf(call), parents)),
   ];
-  return uniqBy(reads, ({ shape }) => shape).slice(0, MOST_LOCKS);
+  const ofDamage = reads.filter((call) => isAmong(tableOf(call), changed));
+  return uniqBy([...ofDamage, ...reads], ({ shape }) => shape).slice(0, MOST_LOCKS);
 }
 
 /** The transaction of the read is still open when the request writes on another connection. */

@@ -48,10 +48,9 @@ export async function withStaleRead(occurrence: Occurrence, rerun: Rerun): Promi
   const stale = checksBefore(occurrence, hold).find(
     (read) => read === earliest || (stopping && isSame(read, stopping)),
   );
-  const staleRead = occurrence.steps
-    .filter(hasCall)
-    .find(({ lane, call }) => lane === hold.held && stale !== undefined && isSame(call, stale));
-  return { ...occurrence, staleRead };
+  const stepOf = (wanted: Call | undefined) =>
+    occurrence.steps.filter(hasCall).find(({ lane, call }) => lane === hold.held && wanted && isSame(call, wanted));
+  return stale ? { ...occurrence, staleRead: stepOf(stale) } : { ...occurrence, earlyCommit: stepOf(earliest) };
 }
 
 /** A later check may keep a hold after this read from showing the race, as where the stock of a test suffices for one order. */

@@ -1,4 +1,4 @@
-import type { FixChange } from '@qflow/core';
+import type { FixChange, Frame } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { sqlCalls } from '../testing/sql-calls.ts';
 import { spanOf } from './places.ts';
@@ -35,6 +35,14 @@ test('an index in SQL quotes the names that PostgreSQL would fold', () => {
   expect(codeOf({ ...index, columns: [...index.columns] }, sqlCalls('select')[0]!)).toBe(
     'ALTER TABLE "Card" ADD UNIQUE (shop, "ownerId")',
   );
+});
+
+test('two functions without a name are one only if they have the same callers', () => {
+  const [one, other, caller] = [10, 20, 5].map((line) => ({ file: 'app.js', line })) as [Frame, Frame, Frame];
+  const helpers = [at(3, 'find', 'db.js'), at(9, 'add', 'db.js')] as const;
+
+  expect(spanOf([helpers[0], one, caller], [helpers[1], other, caller])).toEqual([one, other]);
+  expect(spanOf([helpers[0], one], [helpers[1], other, at(1, 'job', 'jobs.js')])).toEqual(helpers);
 });
 
 test('a transaction stands in the innermost function that leads to both its calls', () => {

@@ -152,5 +152,8 @@ function spanOf(change: FixChange): string {
   if (from === undefined) return 'these calls';
   if (to === undefined) return `the calls from ${from} to the last write`;
   if (from === to) return `the calls at ${from}`;
-  return `the calls from ${from} to ${until.file === change.file ? `line ${until.line}` : to}`;
+  const isOneBlock = until.file === change.file && until.function === change.function && until.line! > change.line!;
+  return isOneBlock
+    ? `the calls from ${from} to line ${until.line}`
+    : `the calls from the one at ${from} to the one at ${to}`;
 }
