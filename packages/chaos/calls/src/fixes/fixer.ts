@@ -15,7 +15,7 @@ import type { Instruments } from '../instruments/harness/instruments.ts';
 import { type Call, isSame } from '../instruments/trace/call.ts';
 import type { Candidate } from './candidate.ts';
 import { candidatesOfFault } from './fault-candidates.ts';
-import { located } from './places.ts';
+import { contains, located } from './places.ts';
 import { candidatesOfRace } from './race-candidates.ts';
 import { checksBefore, withStaleRead } from './stale-read.ts';
 import { type FailedCase, type Success, Trial } from './trial.ts';
@@ -145,5 +145,6 @@ function joined(fixes: readonly TriedFix[]): TriedFix {
     ({ call, ...rest }) => JSON.stringify(rest.line === undefined ? { call, ...rest } : rest),
   );
   const newErrors = uniq(fixes.flatMap((one) => one.newErrors ?? []));
-  return { changes, ...(newErrors.length > 0 && { newErrors }) };
+  const widest = changes.filter((one) => !changes.some((other) => other !== one && contains(other, one)));
+  return { changes: widest, ...(newErrors.length > 0 && { newErrors }) };
 }

@@ -52,3 +52,19 @@ export function spanOf(
   }
   return [first[0], last[0]];
 }
+
+/** Whether one transaction has all lines of another, and more. */
+export function contains(outer: FixChange, inner: FixChange): boolean {
+  const frames = [outer, outer.until, inner, inner.until];
+  const [from = 0, until = 0, ownFrom = 0, ownUntil = 0] = frames.map((frame) => frame?.line);
+  const isOneFunction = frames.every(
+    (frame) => frame && frame.file === outer.file && frame.function === outer.function,
+  );
+  return (
+    outer.kind === inner.kind &&
+    isOneFunction &&
+    from <= ownFrom &&
+    until >= ownUntil &&
+    until - from > ownUntil - ownFrom
+  );
+}

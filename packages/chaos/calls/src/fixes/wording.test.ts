@@ -1,7 +1,7 @@
 import type { FixChange, Frame } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { sqlCalls } from '../testing/sql-calls.ts';
-import { spanOf } from './places.ts';
+import { contains, spanOf } from './places.ts';
 import { codeOf, sentenceOfFix } from './wording.ts';
 
 const at = (line: number, name = 'spend', file = 'cards.py') => ({ file, line, function: name });
@@ -52,4 +52,15 @@ test('a transaction stands in the innermost function that leads to both its call
     at(21),
     at(30),
   ]);
+});
+
+test('of two transactions in one function, the wider contains the other', () => {
+  const lines = (from: number, until: number): FixChange => ({
+    ...lock,
+    kind: 'transaction',
+    ...at(from),
+    until: at(until),
+  });
+
+  expect([contains(lines(42, 47), lines(46, 47)), contains(lines(46, 47), lines(42, 47))]).toEqual([true, false]);
 });

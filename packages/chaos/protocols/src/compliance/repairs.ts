@@ -131,6 +131,17 @@ export function repairCompliance(open: (port: number) => Promise<SqlClient>, con
       expect([await isLocked(), (await read()).inTransaction]).toEqual([false, []]);
     });
 
+    test('a caller that closes its connection leaves the transaction that it has visited open', async () => {
+      const [one, two] = [await open(link.port), await open(link.port)];
+      await repair({ locks: [SHAPE], transactions: [FROM_READ] });
+      await one.sql(READ);
+      await two.sql('select * from receipts');
+      await two.db.end();
+      await one.sql('update purses set cents = 40');
+
+      expect([await direct.sql(READ), await isLocked()]).toEqual([[{ cents: 100 }], true]);
+    });
+
     test('a request that skips its last write frees its lock with its next statement, on any connection', async () => {
       const [one, two] = [await open(link.port), await open(link.port)];
       await two.sql('begin');

@@ -6,6 +6,7 @@ import { calls, ended, lines, link, read, server, trap, until, waiting, witness 
 export interface SqlClient {
   /** With values, the statement is a prepared one. */
   sql(text: string, values?: number[]): Promise<unknown[]>;
+  readonly db: { end(): Promise<void> };
 }
 
 /** @param schema makes the table `seats` with a unique `n`, and the function `book(n)` that inserts one */

@@ -58,6 +58,8 @@ export class MysqlRepairer implements Repairer {
     return Buffer.concat(all.slice(hidden));
   }
 
+  readonly isGoodbye = (bytes: Buffer): boolean => bytes[4] === codes.quit;
+
   setGuest(isGuest: boolean): void {
     this.#session.setGuest(isGuest);
   }

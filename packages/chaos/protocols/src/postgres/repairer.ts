@@ -6,6 +6,7 @@ import { message } from './messages.ts';
 /** Names the proxy's own statement and portal, so that the caller's unnamed ones last. */
 const OWN = 'qflow_repair';
 const SYNC = message('S', '');
+const TERMINATE = message('X', '');
 
 const messages = () => new WholeMessages(5, (header) => 1 + header.readUInt32BE(1));
 
@@ -59,6 +60,8 @@ export class PostgresRepairer implements Repairer {
     return Buffer.concat(this.#responses.add(bytes).flatMap((one) => this.#response(one)));
   }
 
+  readonly isGoodbye = (bytes: Buffer): boolean => bytes.equals(TERMINATE);
+
   setGuest(isGuest: boolean): void {
     this.#session.setGuest(isGuest);
   }
@@ -84,7 +87,7 @@ export class PostgresRepairer implements Repairer {
     const [one = '', two = ''] = body.split('\0', 2);
     if (type === 'P') this.#parses.set(one, body);
     // A caller that closes its connection after each request has not failed.
-    if (type === 'X') return [...this.#own(this.#session.end('commit')), message('X', '')];
+    if (type === 'X') return [...this.#own(this.#session.end('commit')), TERMINATE];
     if (type === 'Q') {
       const { own, sql } = this.#session.send(one);
       return [...this.#own(own), message('Q', `${sql}\0`)];

@@ -9,6 +9,8 @@ export interface Repairer {
   requests(bytes: Buffer): Buffer;
   /** These bytes without the responses to its own statements. */
   responses(bytes: Buffer): Buffer;
+  /** Whether the caller ends its connection with these bytes. */
+  isGoodbye(bytes: Buffer): boolean;
   /** Ends a transaction that it has begun, unless a call is under way. */
   endTransaction(how: 'commit' | 'rollback'): void;
   /** True: the next statements come from another caller, and run in the open transaction. False: its own caller is back. */

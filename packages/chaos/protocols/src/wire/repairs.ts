@@ -58,7 +58,7 @@ export class Repairs {
   }
 
   /** A repairer can only come or go between two calls, when no message is under way. */
-  beforeRequest(connection: TappedConnection): void {
+  beforeRequest(connection: TappedConnection, bytes: Buffer): void {
     if (this.#repair === undefined && connection.repairer === undefined) return;
     const [home] = [...this.#owners].find(([, owner]) => owner === connection) ?? [];
     if (home !== undefined) {
@@ -76,7 +76,9 @@ export class Repairs {
       toServer: server.toServer,
       isInTransaction: last.isInTransaction,
     });
-    this.#visitKeeper(connection);
+    // A caller that leaves takes its own server with it.
+    if (!server.repairer?.isGoodbye(bytes)) this.#visitKeeper(connection);
+    else if (canMove(connection.caller)) move(connection, connection);
   }
 
   /** The decoder has read a call, and no server has got it yet. */

@@ -139,7 +139,7 @@ export class Session {
     if (tap) Object.assign(tap, { onRelease: resume, onResponse });
     return {
       fromCaller: (bytes) => {
-        tap?.beforeRequest?.();
+        tap?.beforeRequest?.(bytes);
         backlog.add(bytes);
         resume();
         if (!tap) this.wire.toDependency(bytes);

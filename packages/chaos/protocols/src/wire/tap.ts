@@ -26,7 +26,7 @@ export class Tap {
       const connection: TappedConnection = new TappedConnection(this.#recorder, link, ++this.#opened, wire, () =>
         this.#connections.delete(connection),
       );
-      connection.beforeRequest = () => this.repairs.beforeRequest(connection);
+      connection.beforeRequest = (bytes) => this.repairs.beforeRequest(connection, bytes);
       connection.beforeCall = (shape) => this.repairs.beforeCall(connection, shape);
       this.#connections.add(connection);
       if (!this.#isDown(link)) return connection;

@@ -89,7 +89,7 @@ export class TappedConnection {
   caller: TappedConnection = this;
   /** Its caller has prepared a statement for later calls. */
   hasPrepared = false;
-  beforeRequest: (() => void) | undefined;
+  beforeRequest: ((bytes: Buffer) => void) | undefined;
   beforeCall: ((shape: string) => void) | undefined;
   /** Gives its decoder the bytes of a server. */
   onResponse: ((bytes: Buffer) => void) | undefined;
