@@ -38,8 +38,8 @@ export class Trial {
   readonly #cases: readonly [FailedCase, ...FailedCase[]];
   readonly #newErrors = new Set<NewError>();
   #names: Success['names'];
-  /** A run has differed in another way than the finding does, as it would for a time that no reference has shown to vary. */
-  #mayLackMask = false;
+  /** A run has failed in another way than the finding does: by a time that no reference has shown to vary, or a lost connection. */
+  #mayBeChance = false;
 
   constructor(instruments: Instruments, candidate: Candidate, cases: readonly [FailedCase, ...FailedCase[]]) {
     this.#instruments = instruments;
@@ -52,7 +52,7 @@ export class Trial {
     const { recorder } = this.#instruments;
     const once = () => recorder.underRepair(repairOf(this.#candidate), () => this.#runAll(isOtherFinding));
     const first = await once();
-    if (first !== undefined || !this.#mayLackMask) return first;
+    if (first !== undefined || !this.#mayBeChance) return first;
     await this.#cases[0].rerun.relearn();
     return once();
   }
@@ -66,8 +66,8 @@ export class Trial {
       const isKnown = (violation: Violation) => isOtherFinding({ ...occurrence, violation, steps: attempt!.steps });
       if (!this.#passes(attempt, isKnown)) return undefined;
     }
-    this.#mayLackMask = !(await rerun.keepsReferences(prepare));
-    if (this.#mayLackMask) return undefined;
+    this.#mayBeChance = !(await rerun.keepsReferences(prepare));
+    if (this.#mayBeChance) return undefined;
     return { changes: this.#candidate.changes, newErrors: [...this.#newErrors], names: this.#names };
   }
 
@@ -89,8 +89,8 @@ export class Trial {
       const error = this.#newErrorOf(violation, attempt);
       if (error !== undefined) this.#newErrors.add(error);
       if (error !== undefined || isKnown(violation)) return true;
-      this.#mayLackMask =
-        violation.mismatch !== undefined && violation.rule !== this.#cases[0].occurrence.violation.rule;
+      const isOdd = violation.mismatch !== undefined || attempt.steps.some(({ call }) => call?.outcome === 'broken');
+      this.#mayBeChance = isOdd && violation.rule !== this.#cases[0].occurrence.violation.rule;
       return false;
     });
   }

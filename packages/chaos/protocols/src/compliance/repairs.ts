@@ -1,7 +1,7 @@
 // The contract of repairs, for protocols with transactions.
 import type { Repair } from '@qflow/core';
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { ended, lines, link, read, server, trap, trapped, until, waiting } from './link.ts';
+import { lines, link, read, server, trap, trapped, until, waiting } from './link.ts';
 import type { SqlClient } from './sql.ts';
 
 const READ = 'select cents from purses where id = 1';
@@ -131,17 +131,6 @@ export function repairCompliance(open: (port: number) => Promise<SqlClient>, con
       expect([await isLocked(), (await read()).inTransaction]).toEqual([false, []]);
     });
 
-    test('a caller that closes its connection leaves the transaction that it has visited open', async () => {
-      const [one, two] = [await open(link.port), await open(link.port)];
-      await repair({ locks: [SHAPE], transactions: [FROM_READ] });
-      await one.sql(READ);
-      await two.sql('select * from receipts');
-      await two.db.end();
-      await one.sql('update purses set cents = 40');
-
-      expect([await direct.sql(READ), await isLocked()]).toEqual([[{ cents: 100 }], true]);
-    });
-
     test('a request that skips its last write frees its lock with its next statement, on any connection', async () => {
       const [one, two] = [await open(link.port), await open(link.port)];
       await two.sql('begin');
@@ -202,11 +191,26 @@ export function repairCompliance(open: (port: number) => Promise<SqlClient>, con
       await trap('hold', SHAPE);
       const first = pay(one, 1);
       await trapped();
-      const ends = Promise.allSettled([first, pay(other, 2)]);
-      await until(() => read().then(({ open }) => [...open, ...ended].some(({ kind }) => kind === 'write')));
+      const second = pay(other, 2);
+      const ends = Promise.allSettled([first, second]);
+      // In MySQL, the read of the first keeps the write of the second waiting.
+      const isWaiting = () => read().then(({ open }) => open.some(({ kind }) => kind === 'write'));
+      await (conflict.test('deadlock') ? until(isWaiting) : second);
       await link.tap.release('deliver');
       const errors = (await ends).flatMap((end) => (end.status === 'rejected' ? String(end.reason) : []));
       expect(errors).toEqual([expect.stringMatching(conflict)]);
+    });
+
+    // The tap remembers that callers leave, so no test of a pool may follow.
+    test('a caller that closes its connection leaves the transaction that it has visited open', async () => {
+      const [one, two] = [await open(link.port), await open(link.port)];
+      await repair({ locks: [SHAPE], transactions: [FROM_READ] });
+      await one.sql(READ);
+      await two.sql('select * from receipts');
+      await two.db.end();
+      await one.sql('update purses set cents = 40');
+
+      expect([await direct.sql(READ), await isLocked()]).toEqual([[{ cents: 100 }], true]);
     });
   });
 }

@@ -24,6 +24,8 @@ export class Repairs {
   #ofHeld: readonly TappedConnection[] | undefined;
   /** By each server that has a guest: the caller whose transaction it runs. */
   readonly #owners = new Map<TappedConnection, TappedConnection>();
+  /** False once a caller has closed its connection. Each request then has its own, and another one's server could end under it. */
+  #hasPool = true;
 
   constructor(connections: ReadonlySet<TappedConnection>) {
     this.#connections = connections;
@@ -76,9 +78,11 @@ export class Repairs {
       toServer: server.toServer,
       isInTransaction: last.isInTransaction,
     });
-    // A caller that leaves takes its own server with it.
-    if (!server.repairer?.isGoodbye(bytes)) this.#visitKeeper(connection);
-    else if (canMove(connection.caller)) move(connection, connection);
+    if (server.repairer?.isGoodbye(bytes)) {
+      this.#hasPool = false;
+      // It takes its own server with it.
+      if (canMove(connection.caller)) move(connection, connection);
+    } else if (this.#hasPool || this.#repair.joinsOpenTransactions) this.#visitKeeper(connection);
   }
 
   /** The decoder has read a call, and no server has got it yet. */
