@@ -65,10 +65,10 @@ test('a lost update is shown at the read of its value, and not at a later test f
   expect(failures[0]?.places?.[0]?.source, said).toContain('# the read');
 });
 
-test('a save that inserts a deleted row again is named so, with its own fix', async () => {
+test('a save that inserts a deleted row again is named so, and gets a lock', async () => {
   const { said } = await (await library('scrap')).run('races');
 
-  expect(said).toMatch(/brings a deleted row of shelves back.*Let it only update/s);
+  expect(said).toMatch(/brings a deleted row of shelves back.*Fix \(tried\): Lock the row of shelves/s);
 });
 
 test('a commit after the response is one cause for all endpoints, with its own fix', async () => {
