@@ -1,4 +1,5 @@
 import type { FixChange, Repair } from '@qflow/core';
+import { traitsOf } from '@qflow/protocols';
 import { difference, uniq, uniqBy } from 'es-toolkit';
 import type { CaseRequest } from '../cases/case.ts';
 import { type Call, countOf } from '../instruments/trace/call.ts';
@@ -23,7 +24,8 @@ export interface Candidate {
   readonly changes: readonly Change[];
 }
 
-export const isSql = ({ protocol }: Call): boolean => protocol === 'postgres' || protocol === 'mysql';
+export const isSql = ({ protocol }: Call): boolean =>
+  traitsOf(protocol).hasTransactions && !traitsOf(protocol).storesDocuments;
 
 export const callsBetween = ({ calls }: CaseRequest, first: Call, last: Call): readonly Call[] =>
   calls.slice(calls.indexOf(first), calls.indexOf(last) + 1);

@@ -119,11 +119,11 @@ export class Trial {
   #newErrorOf(violation: Violation, { steps }: Attempt): NewError | undefined {
     if (violation.rule !== 'error-in-race') return undefined;
     const sender = Number(violation.sender === 'B');
-    const { error, protocol } = steps.findLast(({ lane, call }) => lane === sender && call?.error)?.call ?? {};
+    const { error } = steps.findLast(({ lane, call }) => lane === sender && call?.error)?.call ?? {};
     const has = (wanted: Change['kind']): boolean => this.#candidate.changes.some(({ kind }) => kind === wanted);
     if (error === 'duplicate' && has('unique-index')) return 'duplicate';
-    // MySQL makes SERIALIZABLE from shared locks, so its conflicts are deadlocks.
-    const isConflict = error === (protocol === 'mysql' ? 'deadlock' : 'serialization');
+    // MySQL makes SERIALIZABLE from shared locks, so its conflicts are deadlocks. One retry serves both errors.
+    const isConflict = error === 'serialization' || error === 'deadlock';
     return isConflict && has('serializable') ? 'serialization' : undefined;
   }
 

@@ -26,15 +26,16 @@ test('the lock of a join leaves the other tables out', () => {
   const [read] = sqlCalls('select * from cards left join shops on true');
   const code = codeOf({ kind: 'lock', library: 'knex', table: 'cards' }, { ...read!, touches: ['cards', 'shops'] });
 
-  expect(code).toBe(".forUpdate('cards')");
+  expect(code).toBe(".forUpdate('cards') (on MySQL: .forUpdate())");
 });
 
-test('an index in SQL quotes the names that PostgreSQL would fold', () => {
-  const index = { kind: 'unique-index', library: 'sql', table: 'Card', columns: ['shop', 'ownerId'] } as const;
+test.each([
+  ['owner_id', 'ALTER TABLE cards ADD UNIQUE (shop, owner_id)'],
+  ['ownerId', 'a UNIQUE constraint'],
+])('an index on %s is spelled out only if no name needs quotes', (column, code) => {
+  const index = { kind: 'unique-index', library: 'sql', table: 'cards' } as const;
 
-  expect(codeOf({ ...index, columns: [...index.columns] }, sqlCalls('select')[0]!)).toBe(
-    'ALTER TABLE "Card" ADD UNIQUE (shop, "ownerId")',
-  );
+  expect(codeOf({ ...index, columns: ['shop', column] }, sqlCalls('select')[0]!)).toBe(code);
 });
 
 test('two functions without a name are one only if they have the same callers', () => {

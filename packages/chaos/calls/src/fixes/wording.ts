@@ -4,7 +4,7 @@ import type { Call } from '../instruments/trace/call.ts';
 
 interface Terms {
   readonly lock: string;
-  /** Where the read joins other tables, which the tried lock has left out. */
+  /** Where the read joins other tables, which PostgreSQL has to leave unlocked. */
   lockOf(table: string): string;
   readonly transaction: string;
   /** The way into a transaction that is open already. */
@@ -79,7 +79,11 @@ const terms: Readonly<Record<DataLibrary, Terms>> = {
     transaction: 'BEGIN and COMMIT on one connection',
     'open-transaction': 'its connection',
     serializable: 'SET TRANSACTION ISOLATION LEVEL SERIALIZABLE',
-    index: (columns, table) => `ALTER TABLE ${table} ADD UNIQUE (${columns.join(', ')})`,
+    // Other names need quotes, which differ between the servers.
+    index: (columns, table) =>
+      /^[a-z\d_]+$/.test(table + columns.join(''))
+        ? `ALTER TABLE ${table} ADD UNIQUE (${columns.join(', ')})`
+        : 'a UNIQUE constraint',
   },
 };
 
@@ -94,16 +98,14 @@ export function codeOf(
 ): string {
   const { kind, library, table = '', columns = [] } = change;
   const own = terms[library];
-  // PostgreSQL reads a name without quotes in lower case.
-  const spelled = (name: string): string =>
-    library === 'sql' && call.protocol === 'postgres' && /[^a-z0-9_]/.test(name) ? `"${name}"` : name;
-  if (kind === 'unique-index') return own.index(columns.map(spelled), spelled(table));
+  if (kind === 'unique-index') return own.index(columns, table);
   if (kind !== 'lock') return own[kind];
-  const hasJoin = call.protocol === 'postgres' && call.touches.length > 1 && / join |…/.test(call.shape);
-  const lock = hasJoin ? own.lockOf(table) : own.lock;
   // The methods of a session take it as an argument.
   const isOfSession = library === 'sqlalchemy' && /session\.(get|get_one|refresh)\(/.test(source);
-  return isOfSession ? `with_for_update=${hasJoin ? `{"of": <the model of ${table}>}` : 'True'}` : lock;
+  const lock = isOfSession ? 'with_for_update=True' : own.lock;
+  const ofJoin = isOfSession ? `with_for_update={"of": <the model of ${table}>}` : own.lockOf(table);
+  const hasJoin = call.touches.length > 1 && / join |…/.test(call.shape);
+  return hasJoin && ofJoin !== lock ? `${ofJoin} (on MySQL: ${lock})` : lock;
 }
 
 const TRANSACTIONS = {

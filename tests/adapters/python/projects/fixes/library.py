@@ -1,4 +1,4 @@
-"""A lending library. Each route has one bug that one kind of repair removes, and a comment marks each line of its fix."""
+"""A lending library. Each route has a bug that one kind of repair removes. Comments mark the lines of its fix."""
 
 import os
 
