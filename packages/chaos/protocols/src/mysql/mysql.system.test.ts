@@ -34,13 +34,14 @@ describe('MariaDB', needs(existsSync(mariadbd), 'MariaDB: apt-get install mariad
   }
   withServer(startMariadb);
   tapCompliance(open, ofSql);
+  // It holds a commit, which the link no longer does once a caller has asked for ROW_COUNT().
+  repairCompliance(open, /deadlock/i);
   sqlCompliance(
     open,
     `create table seats (n int unique check (n > 0));
     create function book(seat int) returns int begin insert into seats values (seat); return seat; end`,
     ['lock tables seats write', 'delete from seats', 'unlock tables', 'select row_count()', 'delete from seats'],
   );
-  repairCompliance(open, /deadlock/i);
   beforeAll(async () => void (await (await open(server.port)).db.query('create table notes (name text)')));
 
   test('the transaction of a repair outlasts a caller that turns autocommit off and on, as Django does', async () => {
