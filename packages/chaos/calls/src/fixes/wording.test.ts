@@ -65,3 +65,12 @@ test('of two transactions in one function, the wider contains the other', () => 
 
   expect([contains(lines(42, 47), lines(46, 47)), contains(lines(46, 47), lines(42, 47))]).toEqual([true, false]);
 });
+
+test.each([
+  ['sqlalchemy', 'card = session.get(Card, id)', 'with_for_update=True'],
+  ['sqlalchemy', 'return self.cards', 'a query of your own with with_for_update(), ahead of that line'],
+  ['sqlalchemy', 'session.commit()', 'a query of your own with with_for_update(), ahead of that line'],
+  ['typeorm', "await cards.createQueryBuilder('card').getOne()", ".setLock('pessimistic_write')"],
+] as const)('the lock of %s fits the line "%s"', (library, source, code) => {
+  expect(codeOf({ kind: 'lock', library, table: 'cards' }, sqlCalls('select * from cards')[0]!, source)).toBe(code);
+});

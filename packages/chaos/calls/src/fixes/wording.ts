@@ -100,12 +100,21 @@ export function codeOf(
   const own = terms[library];
   if (kind === 'unique-index') return own.index(columns, table);
   if (kind !== 'lock') return own[kind];
-  // The methods of a session take it as an argument.
-  const isOfSession = library === 'sqlalchemy' && /session\.(get|get_one|refresh)\(/.test(source);
-  const lock = isOfSession ? 'with_for_update=True' : own.lock;
-  const ofJoin = isOfSession ? `with_for_update={"of": <the model of ${table}>}` : own.lockOf(table);
+  const [lock, ofJoin] = lockTermsOf(library, table, source);
   const hasJoin = call.touches.length > 1 && / join |…/.test(call.shape);
-  return hasJoin && ofJoin !== lock ? `${ofJoin} (on MySQL: ${lock})` : lock;
+  const code = hasJoin && ofJoin !== lock ? `${ofJoin} (on MySQL: ${lock})` : lock;
+  // A mapper also reads for an attribute or a flush, and those take no lock.
+  const isImplicit = library !== 'sql' && source !== '' && (!source.includes('(') || /\.(commit|flush)\(/.test(source));
+  return isImplicit ? `a query of your own with ${code}, ahead of that line` : code;
+}
+
+/** For one table, and for a join. Two libraries have a second way to query, with other terms. */
+function lockTermsOf(library: DataLibrary, table: string, source: string): readonly [string, string] {
+  if (library === 'sqlalchemy' && /session\.(get|get_one|refresh)\(/.test(source))
+    return ['with_for_update=True', `with_for_update={"of": <the model of ${table}>}`];
+  if (library === 'typeorm' && /\.get(One|Many)\w*\(/.test(source))
+    return [".setLock('pessimistic_write')", `.setLock('pessimistic_write', undefined, [<the alias of ${table}>])`];
+  return [terms[library].lock, terms[library].lockOf(table)];
 }
 
 const TRANSACTIONS = {
