@@ -46,3 +46,18 @@ test('a race that only a hold after a commit shows has no stale read', async () 
     'meets the committed write of bins before this one has finished',
   );
 });
+
+test.each([true, false])(
+  'a held write is an early commit only if a hold after it shows the race (%s)',
+  async (shows) => {
+    const own = sqlCalls('insert into bins').map((one) => ({ ...one, isDurable: true }));
+    const held = { name: 'POST /take', calls: own };
+    const rerun = {
+      hold: { held: 0, point: own[0] },
+      attempt: async () => ({ ...NOTHING, violations: shows ? [violation] : [] }),
+    } as Partial<Rerun> as Rerun;
+    const found = await withStaleRead({ requests: [held, held], violation, steps: callSteps(own, () => 0) }, rerun);
+
+    expect(found.earlyCommit?.call).toBe(shows ? own[0] : undefined);
+  },
+);

@@ -50,7 +50,10 @@ export async function withStaleRead(occurrence: Occurrence, rerun: Rerun): Promi
   );
   const stepOf = (wanted: Call | undefined) =>
     occurrence.steps.filter(hasCall).find(({ lane, call }) => lane === hold.held && wanted && isSame(call, wanted));
-  return stale ? { ...occurrence, staleRead: stepOf(stale) } : { ...occurrence, earlyCommit: stepOf(earliest) };
+  if (stale !== undefined) return { ...occurrence, staleRead: stepOf(stale) };
+  // The case itself may have held its statement before the commit, when the other request could not see it yet.
+  const isAfterCommit = earliest !== undefined && (!isSame(earliest, hold.point) || (await showsRace(earliest)));
+  return isAfterCommit ? { ...occurrence, earlyCommit: stepOf(earliest) } : occurrence;
 }
 
 /** A later check may keep a hold after this read from showing the race, as where the stock of a test suffices for one order. */
