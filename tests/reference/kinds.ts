@@ -12,10 +12,10 @@ export function kindsPage(): string {
 
   return page(
     '# Kinds of case',
-    'This page is printed from the catalogue of [`races` and `calls`](../races-and-calls.md). A finding of any kind fails the run, unless it is [a note](test-findings.md#levels). `--quick` has no burst and no unanswered call. `leftOut` in `result.json` names each kind that could not run.',
+    'This page is printed from the catalogue of [`races` and `calls`](../races-and-calls.md). A finding of any kind fails the run, unless it is [a note](../concepts.md#level). `--quick` has no burst and no unanswered call. `leftOut` in `result.json` names each kind that could not run.',
     '## For requests',
     ofRequests(kinds.filter((kind) => !needsServer(kind))),
-    'A **burst that fills a pool** has up to 64 requests, so it cannot fill a larger pool. After a deadlock, a pool of Node.js other than that of `pg` gets 65 s for its own timeout. [Deadlocks inside one statement](test.md#deadlocks-inside-one-statement) have rules of their own.',
+    'A **burst that fills a pool** has up to 64 requests, so it cannot fill a larger pool. After a deadlock, a pool of Node.js other than that of `pg` gets 65 s for its own timeout.',
     '## For a running server',
     '[`test`](../tests.md) has none of these. [Jobs and timers](../background.md) have rules of their own.',
     ofRequests(kinds.filter(needsServer)),
@@ -25,7 +25,7 @@ export function kindsPage(): string {
     'These are `calls/start`, and `races/start`, which runs only by its full name. Starts and first uses compare no ids, nor the numbers and durations that migration tools give their runs.',
     table(columns, kindsOfStart.map(rowOf)),
     '## For commands',
-    `[Commands](../commands.md) get ${kindsOfCommands
+    `[Commands](../background.md#test-the-commands-that-cron-runs) get ${kindsOfCommands
       .filter(isShared)
       .map(({ noun }) => noun)
       .join(', ')}, and these:`,

@@ -41,7 +41,7 @@ export const queuesPage = (): string =>
     ),
     [
       '- **Later:** the message comes again, as long as it has retries left.',
-      "- **Skipped:** the worker drops the message, and records no failure. That counts as [a return](test.md#tasks-and-commands), so a task that skips after an error has lost its work. So does Celery's `Reject(requeue=True)` without `acks_late`.",
+      "- **Skipped:** the worker drops the message, and records no failure. That counts as a return, so a task that skips after an error has lost its work. So does Celery's `Reject(requeue=True)` without `acks_late`.",
       '- **Refused:** the task fails on purpose, which counts like a 409. Its queue retries it as after any exception.',
       '- **Refused for good:** the same, without any retry.',
     ].join('\n'),

@@ -173,10 +173,10 @@ export const reasonAfterMiss = (refusal?: Message<'refused'>): UntestedReason =>
       };
 
 export const describeUnguarded = (address: string, client: string, why: string): string =>
-  `${client} in the tests connects to ${address}, and each worker would repeat that: the adapters cannot see it, and there is no sandbox, since ${why}. Mock that call, or consent to many real calls with "allowOutsideCalls: true" (docs/testing/reference/test.md#without-a-sandbox)`;
+  `${client} in the tests connects to ${address}, and each worker would repeat that: the adapters cannot see it, and there is no sandbox, since ${why}. Mock that call, or consent to many real calls with "allowOutsideCalls: true" (docs/testing/sandbox.md#without-a-sandbox)`;
 
 export const describeNoSandbox = (why: string): string =>
-  `The workers have no sandbox, since ${why}. The adapters guard them instead (docs/testing/reference/test.md#without-a-sandbox).`;
+  `The workers have no sandbox, since ${why}. The adapters guard them instead (docs/testing/sandbox.md#without-a-sandbox).`;
 
 /** @param target `host:port`, or the path of a socket */
 function fixForDial(target: string): string {
