@@ -1,8 +1,10 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { explain } from '../../packages/chaos/calls/src/plan/model/untested.ts';
+import { reasonAfterDecline } from '../../packages/chaos/calls/src/sources/tests/worker/wording.ts';
 import { root } from '../workspaces.ts';
-import { messageQuotedBy, signedMessagesIn, stopMessagesIn } from './stop-messages.ts';
+import { GAP, messageQuotedBy, signedMessagesIn, stopMessagesIn } from './stop-messages.ts';
 
 const page = readFileSync(join(root, 'docs/testing/troubleshooting.md'), 'utf8');
 
@@ -65,26 +67,48 @@ function filesOf(names: readonly string[]): readonly string[] {
     .filter((file) => /(?<!\.test)\.(ts|py)$/.test(file));
 }
 
-/** Quotes of the errors in those sources that need no row, by the reason. */
+/** The verbs with which our messages tell the user what to do. */
+const IMPERATIVES =
+  'add|fetch|give|install|keep|leave|let|make|mock|name|pass|put|record|remove|rename|replace|report|resolve|run|see|set|shorten|start|try|turn|type|use|wait|write';
+
+/** A later clause is an instruction, as in "…; add --seed", or the message tells the right form. */
+const NAMES_A_FIX = new RegExp(
+  `(?:[;.]|, so) (?:(?:if|to) [^;]*?, )?(?:please |otherwise )?(?:${IMPERATIVES})\\b|\\b(?:must (?:be|have|stand)|allowed is|known are|as in)\\b`,
+  'i',
+);
+
+/** Quotes of the errors in those sources that name no fix and need no row, by the reason. */
 const WITHOUT_ROW = {
   'the run goes on with another worker': ['another worker has failed', 'two workers would change'],
   'only "run" or the library gets there': [
     'the traffic has only reads',
     'it needs "tests" in the file',
     '--endpoint selects among recorded requests',
-    '--all-cases belongs to races and calls',
-    '--try tests the description of a system',
-    '--try would send requests past the guards of production',
-    '--details belongs to a plan',
-    '--end-on-failure ends single runs',
-    '--update-baseline is for single runs',
-    'this target runs in',
-    'runs on Qflow in simulation',
     'a file runs as it is written',
-    'holds the undo journals of a killed run',
-    'an attached system cannot be rewound',
-    'cannot be rewound: the run has not created it',
     'this run has no directory for results',
+  ],
+  'the cause is its own fix: a wrong name, a missing file or a missing permission': [
+    'there is no such file',
+    'there is no such file; --update-baseline writes it',
+    'no permission to read it',
+    'it is a directory',
+    'its directory is missing or read-only',
+    '--out needs the name of a directory',
+    'is a file, not a directory',
+    'no permission to write in',
+    'there is no folder … to start it in',
+    'there is no program …',
+    '… cannot be written: …',
+    'works only beside "tests"',
+  ],
+  'a part that varies has the fix, such as the nearest name or the package to install': [
+    'There is no experiment or suite',
+    'there is no report format',
+    '--fail-on is "…"',
+    'is not on this machine; … brings it',
+    'and no read shows that',
+    'the tests use SQLite, which hides the races of a database server; to run them on',
+    'needs Node.js 26 or newer',
   ],
   'the words are those of the parser, of the system or of another message': [
     'placeOf(wrong.path, wrong.isKey)',
@@ -114,21 +138,26 @@ describe('the messages that stop "test"', () => {
     ...signedMessagesIn(filesOf(ADAPTERS)),
     ...launcher.map((text) => ({ text, place: LAUNCHER })),
   ];
-  const quotes = [
-    ...quotesIn(sectionOf('## When `test` stops')),
-    ...quotesIn(sectionOf('### Writes that the tool cannot see')),
-    ...Object.values(WITHOUT_ROW).flat(),
-  ];
+  const rows = quotesIn(sectionOf('## When `test` stops'));
+  const excused = Object.values(WITHOUT_ROW).flat();
 
-  test('each has a row in troubleshooting', () => {
-    const quoted = new Set(quotes.map((quote) => messageQuotedBy(quote, messages)));
+  test('each says what to do, or has a row in troubleshooting', () => {
+    const explained = new Set([...rows, ...excused].map((quote) => messageQuotedBy(quote, messages)));
 
-    expect(messages.filter(({ text }) => !quoted.has(text))).toEqual([]);
+    expect(messages.filter(({ text }) => !NAMES_A_FIX.test(text) && !explained.has(text))).toEqual([]);
   });
 
-  test('each quote in a row is still in the source', () => {
-    expect(quotes.filter((quote) => messageQuotedBy(quote, messages) === undefined)).toEqual([]);
+  test('each quote is still in the source', () => {
+    expect([...rows, ...excused].filter((quote) => messageQuotedBy(quote, messages) === undefined)).toEqual([]);
   });
+
+  test.each([
+    ['--update-baseline needs a file; add --baseline chaos-baseline.yaml', true],
+    ['there is no case "…"; if the calls have changed, run the experiment without --case', true],
+    ['baseline file …: must be a .yaml or .yml file', true],
+    ['the image … cannot be pulled', false],
+    ['no test of --test ran, and the command of the tests …', false],
+  ])('whether "%s" names a fix: %s', (text, namesFix) => expect(NAMES_A_FIX.test(text)).toBe(namesFix));
 
   test('each cause for which an adapter stops has its words', () => {
     const code = filesOf(ADAPTERS).map((file) => readFileSync(file, 'utf8'));
@@ -138,6 +167,17 @@ describe('the messages that stop "test"', () => {
     expect(causes).not.toEqual([]);
     expect(causes.filter((cause) => !worded.includes(cause))).toEqual([]);
   });
+});
+
+test('each quoted message of "run" is still in the source', () => {
+  const folders = ['calls/src', 'core/src', 'host/src', 'runner/src', 'systems/src'];
+  const code = filesOf(folders).map((file) => readFileSync(file, 'utf8'));
+  const isInSource = (quote: string): boolean =>
+    code.some((text) => quote.split(GAP).every((piece) => text.includes(piece.trim())));
+  const quotes = quotesIn(sectionOf('## When `run` stops or gives no verdict'));
+
+  expect(quotes).not.toEqual([]);
+  expect(quotes.filter((quote) => !isInSource(quote))).toEqual([]);
 });
 
 /** Causes are members of types, so only the source lists them. */
@@ -157,8 +197,11 @@ test('troubleshooting names each cause of an untested or skipped endpoint', () =
   expect(causes.filter((cause) => !page.includes(`\`${cause}\``))).toEqual([]);
 });
 
-test('troubleshooting quotes each reason for which an adapter declines a request', () => {
-  const reasons = foundIn('calls/src/sources/tests/worker/wording.ts', /(?<=const declines = [^}]*\[\s*')[^']+/g);
+test('each reason for which an adapter declines a request comes with an instruction', () => {
+  const [table = ''] = foundIn('calls/src/sources/tests/worker/wording.ts', /const declines = \{.*?^\}/ms);
+  const causes = table.match(/(?<=^ {2}'?)[\w-]+(?='?: \[)/gm) ?? [];
+  const reasons = causes.map((cause) => reasonAfterDecline({ cause } as Parameters<typeof reasonAfterDecline>[0]));
 
-  expect(reasons.filter((reason) => !page.includes(reason))).toEqual([]);
+  expect(reasons).not.toEqual([]);
+  for (const reason of reasons) expect(explain(reason).fix).toMatch(new RegExp(`^(?:${IMPERATIVES})\\b`, 'i'));
 });
