@@ -24,11 +24,15 @@ function helpWithGroups(command: Command, helper: Help): string {
   });
 }
 
-export const description = `Finds race conditions and half-done writes in your backend, from the tests that you already have:
+export const description = `A chaos-engineering framework. It injects real faults, and judges from evidence whether a system survived.
 
-  $ qflow-chaos test -- pytest
+Run five suites of experiments on Qflow, the bundled engine, or on your own system:
 
-It also has suites of faults for distributed systems, such as databases and Qflow, the bundled engine.`;
+  $ qflow-chaos run --quick
+
+Find race conditions and half-done writes in your backend, from the tests that you already have:
+
+  $ qflow-chaos test -- pytest`;
 
 /** The folder lies two levels up in a package, and four in a checkout. Messages name its pages as docs/…. */
 const manual = ['../../docs', '../../../../docs']
@@ -45,12 +49,14 @@ Examples:
   $ qflow-chaos run chaos.yaml --dry-run             print the plan; start nothing
   $ qflow-chaos explore --config chaos.yaml          search your system for failures, for ten minutes
   $ qflow-chaos run --quick                          without a file: test Qflow (needs the npm package)
+  $ qflow-chaos run network --intensity 0.8          one suite, with harder faults
   $ qflow-chaos halt "customers complain"            stop and heal your runs; with sudo, those of all users
 
 Exit codes:
 ${endings.map(({ code, means }) => `  ${code.padEnd(13)}  ${means}`).join('\n')}
 
-The manual begins with docs/testing/tutorial.md.${manual === undefined ? '' : ` Its folder is:\n  ${manual}`}
+In the manual, begin with docs/testing/suites.md for "run", and with
+docs/testing/tutorial.md for "test".${manual === undefined ? '' : ` Its folder is:\n  ${manual}`}
 `;
 
 export const testHelp = `
