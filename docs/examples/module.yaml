@@ -1,4 +1,4 @@
-# A step in WebAssembly: this module answers with its input. packages/qflow/sandbox/README.md says what a module has to export.
+# A step in WebAssembly: this module answers with its input. docs/qflow/flows.md says what a module has to export.
 id: echo
 version: "1"
 owner: shop

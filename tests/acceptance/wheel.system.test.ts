@@ -72,6 +72,7 @@ describe('the wheel alone', () => {
 
     expect(manual).toContain(join(place, 'plain'));
     expect(existsSync(join(manual, 'testing/tutorial.md'))).toBe(true);
+    expect(existsSync(join(manual, 'inside'))).toBe(false);
     expect(pagesBelow(manual).flatMap((page) => deadLinks(dirname(manual), join('docs', page)))).toEqual([]);
   });
 

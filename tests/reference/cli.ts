@@ -40,7 +40,7 @@ export async function cliPage(): Promise<string> {
   const parts = names.map((name, at) => section(name, helps[at]!, homeOf));
   return page(
     '# The command line',
-    'This page is printed from `--help`, which every command takes, as it does `--version`. [Exit codes](exit-codes.md) have their own page.',
+    'This page is printed from `--help`, which every command takes, as it does `--version`. See also [the exit codes](../suites.md#exit-codes).',
     names.map((name) => `[${code(name)}](#${name})`).join(', '),
     ...parts.flat(),
   );

@@ -10,7 +10,7 @@ export function experimentsPage(): string {
     '# Experiments',
     'Each experiment puts one question to a system. `--dry-run --details` prints its faults and checks, and `qflow-chaos list --config chaos.yaml` shows those that fit yours.',
     `On Qflow, \`--quick\` runs ${quickSet.map(({ name }) => code(name)).join(', ')}.`,
-    'The guides describe the experiments of [applications](../applications.md#experiments), [races and calls](kinds.md), [databases and queues](workloads.md), [operator steps](../databases.md#operator-steps) and [disks](../faults.md#power-failures-and-disk-faults).',
+    'The guides describe the experiments of [applications](../applications.md#experiments), [races and calls](kinds.md), [databases and queues](workloads.md), [operator steps](../databases.md#operator-steps) and [disks](../disks.md).',
     ...suites.flatMap((suite) => [`## ${suite}`, listed(experimentCatalogue.filter((one) => suiteOf(one) === suite))]),
     '## For systems of your own',
     '[Your own system](../stores.md) also gets these.',

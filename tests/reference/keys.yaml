@@ -2,8 +2,8 @@
 Top level:
   target: The system under test, as a [description](#target), the name of a preset, or the path of a module. Default Qflow.
   experiments: Suites, experiments and [your own](#experiments). Names on the command line win.
-  environment: The [environment](../concepts.md#environments), as for `--env`.
-  baseline: The [baseline file](test-findings.md#the-baseline-file), from this file's directory. Only findings that it lacks fail a run.
+  environment: The [environment](../suites.md#environments), as for `--env`.
+  baseline: The [baseline file](../ci.md#the-baseline-file), from this file's directory. Only findings that it lacks fail a run.
   accept: Known failures, which decide no verdict.
   faults: Your own [faults made of commands](../faults.md#any-tool-is-a-fault), by name.
   plugins: Files and packages that [extend the tool](../extending.md).
@@ -64,7 +64,7 @@ target:
   invariant: &invariant A command that must exit with 0 in the end, such as an audit of the database.
   ignore: Services, tables, columns, keys and HTTP calls that `races` and `calls` do not compare.
   compare: Services, tables, columns, keys and HTTP calls whose differences fail, although their name suggests a log or a message.
-  commands: By name, the [commands that a scheduler runs](../commands.md). `races` and `calls` test them.
+  commands: By name, the [commands that a scheduler runs](../background.md#test-the-commands-that-cron-runs). `races` and `calls` test them.
   redelivered: Endpoints and operations [whose sender repeats its requests](../background.md#webhooks).
   restarts: With `false`, `calls` cuts the connections of a caller instead of killing it.
   singleProcess: With `true`, the application runs in one process in production, so `races` trusts a [lock in its memory](../timing.md#a-lock-in-memory).
@@ -211,7 +211,7 @@ experiments:
   beyondTolerance: Allows more victims at once than the target tolerates.
   configuration: The generated configuration of a scenario, as a search saves it.
 experiments.timeline:
-  fault: The [fault](faults.md), as a name, or a name with options.
+  fault: The [fault](../faults.md#the-built-in-faults), as a name, or a name with options.
   at: The time from the start of the timeline. Default 0s.
   for: The length, counted from its verification. Default 5s.
   nodes: The victims, as a role, a number, names or a map. Default 1.
@@ -242,7 +242,7 @@ faults.NAME:
 safety:
   requiredLabels: Only nodes with these labels get faults.
   protectedNodes: These nodes or services get no faults.
-  stopConditions: Further [conditions](settings.md#stop-conditions) that abort a run.
+  stopConditions: Further [conditions](../safety.md#let-a-run-stop-itself) that abort a run.
   stopAfterAborts: After so many aborts in a row, no further experiment starts.
   allowWrites: In production, consent to send writes.
   rampPause: In production, the time for which signals are watched after each step. Default 3s, or 30s with Prometheus.

@@ -5,7 +5,7 @@ import { code, page } from './markdown.ts';
 import { commentedIn } from './summaries.ts';
 
 /** Groups whose members have a page of their own. */
-const pages: Readonly<Record<string, string>> = { Faults: 'faults.md', Checks: 'checks.md' };
+const pages: Readonly<Record<string, string>> = { Faults: '../faults.md#the-built-in-faults', Checks: 'checks.md' };
 
 const source = (file: string): string => readFileSync(join(root, 'packages/chaos/command/src', file), 'utf8');
 

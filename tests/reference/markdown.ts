@@ -18,3 +18,12 @@ export const code = (text: string): string => `\`${text}\``;
 
 /** One page: its parts with an empty line between them. */
 export const page = (...parts: readonly string[]): string => `${parts.join('\n\n')}\n`;
+
+/** A written page in which this table replaces the one with the same head. */
+export function withTable(text: string, printed: string): string {
+  const [head = ''] = printed.split('\n');
+  const parts = text.trimEnd().split('\n\n');
+  const at = parts.findIndex((part) => part.startsWith(`${head}\n`));
+  if (at < 0) throw new Error(`the page has no table with the head "${head}"`);
+  return page(...parts.with(at, printed));
+}

@@ -5,28 +5,25 @@ import { root } from '../workspaces.ts';
 import { chaosYamlPage, undescribedKeys } from './chaos-yaml.ts';
 import { checksPage } from './checks.ts';
 import { cliPage } from './cli.ts';
-import { exitCodesPage } from './exit-codes.ts';
+import { exitCodesTable } from './exit-codes.ts';
 import { experimentsPage } from './experiments.ts';
-import { faultsPage } from './faults.ts';
+import { faultsTable } from './faults.ts';
 import { kindsPage } from './kinds.ts';
 import { libraryPage } from './library.ts';
+import { withTable } from './markdown.ts';
 import { queuesPage } from './queues.ts';
-import { settingsPage } from './settings.ts';
+import { settingsTable, stopConditionsTable } from './settings.ts';
 import { testedVersionsPage } from './tested-versions.ts';
-import { whatWorksWherePage } from './what-works-where.ts';
+import { whatWorksWhereTables } from './what-works-where.ts';
 
 const pages = {
   'chaos-yaml': chaosYamlPage,
   cli: cliPage,
   experiments: experimentsPage,
-  faults: faultsPage,
-  'what-works-where': whatWorksWherePage,
   checks: checksPage,
   kinds: kindsPage,
   queues: queuesPage,
   library: libraryPage,
-  settings: settingsPage,
-  'exit-codes': exitCodesPage,
   'tested-versions': testedVersionsPage,
 };
 
@@ -34,6 +31,22 @@ test.each(Object.entries(pages))(
   'the page of %s is what the catalogues say; "npx vitest run tests/reference/reference.test.ts -u" prints it anew',
   async (name, print) => {
     await expect(await print()).toMatchFileSnapshot(join(root, 'docs/testing/reference', `${name}.md`));
+  },
+);
+
+/** The printed tables of written pages. */
+const tables = {
+  'suites.md': () => [settingsTable(), exitCodesTable()],
+  'faults.md': () => [faultsTable(), ...whatWorksWhereTables()],
+  'safety.md': () => [stopConditionsTable()],
+};
+
+test.each(Object.entries(tables))(
+  'the tables of %s are what the catalogues say; the same command prints them anew',
+  async (name, print) => {
+    const file = join(root, 'docs/testing', name);
+
+    await expect(print().reduce(withTable, readFileSync(file, 'utf8'))).toMatchFileSnapshot(file);
   },
 );
 

@@ -99,6 +99,7 @@ test('every link in the package leads to a file and a heading in the package', (
   const pages = pagesBelow(installed);
 
   expect(pages).toEqual(expect.arrayContaining(['README.md', 'CHANGELOG.md', 'examples/README.md']));
+  expect(pages.filter((page) => /^(docs\/inside\/|ARCHITECTURE|CONTRIBUTING)/.test(page))).toEqual([]);
   expect(pages.flatMap((page) => deadLinks(installed, page).map((link) => `${page}: ${link}`))).toEqual([]);
 });
 

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { deadLinks, pagesBelow } from '../support/links.ts';
+import { description } from '../../packages/chaos/command/src/help.ts';
+import { deadLinks, linksOf, pagesBelow } from '../support/links.ts';
 import { root } from '../workspaces.ts';
 
 const textOf = (page: string): string => readFileSync(join(root, page), 'utf8');
@@ -13,6 +14,10 @@ const pages = [
   'CHANGELOG.md',
   'SECURITY.md',
   'tests/README.md',
+  'bench/search/README.md',
+  'packages/chaos/checkers/README.md',
+  'packages/qflow/sandbox/README.md',
+  'packages/qflow/testkit/README.md',
   ...pagesIn('docs'),
   ...pagesIn('examples'),
 ];
@@ -21,11 +26,32 @@ test.each(pages)('every link of %s leads to a file and a heading', (page) => {
   expect(deadLinks(root, page)).toEqual([]);
 });
 
-test('every page is two clicks from the README', () => {
-  const index = textOf('docs/README.md');
+/** The npm package and the wheel both take their files from this list. */
+const published: readonly string[] = ['README.md', 'LICENSE', ...JSON.parse(textOf('package.json')).files];
+const isPublished = (file: string): boolean => published.some((path) => `${file}/`.startsWith(`${path}/`));
+const isInternal = (page: string): boolean => page.startsWith('docs/inside/');
 
-  expect(textOf('README.md')).toContain('](docs/README.md)');
-  expect(pagesBelow(join(root, 'docs')).filter((page) => !index.includes(`](${page})`))).toEqual(['README.md']);
+test('the packages have the whole manual, and no page about internals', () => {
+  expect(pagesIn('docs').filter((page) => isPublished(page) === isInternal(page))).toEqual([]);
+  expect(['ARCHITECTURE.md', 'CONTRIBUTING.md'].filter(isPublished)).toEqual([]);
+});
+
+test.each(pages.filter(isPublished))('%s links only to published files', (page) => {
+  expect(linksOf(root, page).filter(({ target }) => !isPublished(target))).toEqual([]);
+});
+
+test.each([
+  ['README.md', 'docs/README.md', pagesIn('docs').filter(isPublished)],
+  ['CONTRIBUTING.md', 'docs/inside/README.md', pagesIn('docs').filter(isInternal)],
+])('every page is two clicks from %s, through %s', (start, index, listed) => {
+  const targetsOf = (page: string): string[] => linksOf(root, page).map(({ target }) => target);
+
+  expect(targetsOf(start)).toContain(index);
+  expect(listed.filter((page) => !targetsOf(index).includes(page))).toEqual([index]);
+});
+
+test('the help begins with the description of the package', () => {
+  expect(description.split('\n')[0]).toBe(JSON.parse(textOf('package.json')).description);
 });
 
 test('no written page in docs/testing is longer than 320 lines', () => {

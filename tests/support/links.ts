@@ -18,15 +18,22 @@ const anchorsOf = (file: string): string[] =>
       .replaceAll(' ', '-'),
   );
 
-/** The relative links of a page that lead to no file below `root`, or to no heading in it. */
-export function deadLinks(root: string, page: string): string[] {
+/** The relative links of a page, each with the file that it leads to, from `root`. */
+export function linksOf(root: string, page: string): { link: string; target: string; anchor: string | undefined }[] {
   const links = [...proseOf(join(root, page)).matchAll(/\]\(([^)\s]+)\)/g)].map(([, link = '']) => link);
   return links
     .filter((link) => !link.includes('://'))
-    .filter((link) => {
+    .map((link) => {
       const [file = '', anchor] = link.split('#');
-      const target = file === '' ? page : join(dirname(page), file);
-      if (target.startsWith('..') || !existsSync(join(root, target))) return true;
-      return anchor !== undefined && !anchorsOf(join(root, target)).includes(anchor);
+      return { link, target: file === '' ? page : join(dirname(page), file), anchor };
     });
 }
+
+/** The relative links of a page that lead to no file below `root`, or to no heading in it. */
+export const deadLinks = (root: string, page: string): string[] =>
+  linksOf(root, page)
+    .filter(({ target, anchor }) => {
+      if (target.startsWith('..') || !existsSync(join(root, target))) return true;
+      return anchor !== undefined && !anchorsOf(join(root, target)).includes(anchor);
+    })
+    .map(({ link }) => link);

@@ -30,7 +30,7 @@ import { trace } from './trace.ts';
 /**
  * Simplex consensus (B. Chan and R. Pass, "Simplex Consensus: A Simple and Fast Consensus Protocol", TCC 2023), as a
  * synchronous step: first it takes in what happened, then it makes every move that has become possible.
- * `docs/qflow/consensus.md` describes the protocol and where it differs from the paper.
+ * `docs/inside/consensus.md` describes the protocol and where it differs from the paper.
  */
 export function step<State>(core: Core<State>, nowMs: number, input: Input): readonly Effect<State>[] {
   if (core.halted !== null) {

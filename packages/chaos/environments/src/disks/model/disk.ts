@@ -8,7 +8,7 @@ type NameChange = readonly [parent: Inode, name: string, inode?: Inode | undefin
 const WRITE_BACK_SECONDS = 30;
 const MAX_PENDING_BYTES = 256 * 2 ** 20;
 
-/** A file system in memory that knows which changes are durable. docs/testing/reference/disks.md has its rules. */
+/** A file system in memory that knows which changes are durable. docs/testing/disks.md has its rules. */
 export class Disk {
   readonly root: Inode;
   readonly inodes = new Map<number, Inode>();
