@@ -96,7 +96,7 @@ const examples = readdirSync(join(root, 'examples'), { withFileTypes: true })
   .flatMap(([name, script]) => [`npm run ${name}`, script]);
 const isRunElsewhere = (command: string): boolean =>
   examples.includes(command) ||
-  /^(npm (ci|test|pack|run (build|bench -- .+))|(npm|pip|uv tool) install .+)$/.test(command);
+  /^(npm (ci|test|pack|run (build|test:all|bench -- .+))|(npm|pip|uv tool) install .+)$/.test(command);
 
 /** The words that `qflow-chaos` gets; npm's scripts lead to it. */
 function wordsOf(command: string): string[] {
