@@ -3,7 +3,6 @@ export { commandProbe, webProbe } from './alerts/probes.ts';
 export { webhook } from './alerts/webhook.ts';
 export { type Polling, until } from './child/until.ts';
 export { fromMachineNs, hostClock } from './machine/clock.ts';
-export { compileSparingly, SMALL_HEAP_OPTION, sparingOptions } from './machine/compile-sparingly.ts';
 export { affinitiesOf, ownCores, setAffinity, whyNoCpuExhaustion } from './machine/cpu-affinity.ts';
 export { holdingsNow } from './machine/holdings.ts';
 export { limitMemory, memoryOf, restoreMemory } from './machine/memory-limit.ts';
@@ -15,6 +14,7 @@ export { type SchedulingProbe, startSchedulingProbe } from './machine/scheduling
 export { spareOfHost } from './machine/spare.ts';
 export { threadTimesOf, whyThreadsAreUnknown } from './machine/thread-times.ts';
 export { usableMemoryBytes } from './machine/usable-memory.ts';
+export { collectEarly, compileSparingly, SMALL_HEAP_OPTION, sparingOptions } from './machine/v8-options.ts';
 export {
   setWallClock,
   tryClockJump,

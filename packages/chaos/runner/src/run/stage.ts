@@ -11,7 +11,7 @@ import {
   type SuiteOptions,
   type Target,
 } from '@qflow/core';
-import { compileSparingly, isOnEngine, type Leftover } from '@qflow/host';
+import { collectEarly, compileSparingly, isOnEngine, type Leftover } from '@qflow/host';
 import { type ConsoleReporter, consoleReporter, regressionsOfTrial, sourceOf, targetTitle } from '@qflow/report';
 import { blamedPlace } from '../configuration/blamed-place.ts';
 import { openConfiguration } from '../configuration/document.ts';
@@ -81,6 +81,8 @@ export async function onStage(run: Admitted, work: Work): Promise<number> {
   const leftovers = all.filter((one) => flags.recover === true || !isOnEngine(one));
   if (leftovers.length > 0 && flags.recover !== true) throw new Misuse('--recover', refusal(leftovers));
   if (isReal) compileSparingly();
+  // Cases measure no latency, which a collection would disturb.
+  if (work.experiments.every(({ cases }) => cases !== undefined)) collectEarly();
   const startMs = performance.now();
   const spentMs = (): number => performance.now() - startMs;
   // The log of a run in production is a record of each fault.

@@ -43,7 +43,10 @@ export function raceOf(context: Context, orders: Orders, hold: Hold): Case {
   return {
     requests: calls.map((own, lane) => caseRequest(context, orders, own, lane)),
     attempt: async () => (await passed()) ?? withBrokenReads(context, await attemptOf(context, orders, hold), repeat),
-    isEquivalent: () => racedOf(orders).some((one) => standsFor(one, hold, calls[hold.held], logsIn(orders))),
+    isEquivalent() {
+      const logs = logsIn(orders);
+      return racedOf(orders).some((one) => standsFor(one, hold, calls[hold.held], logs));
+    },
     callsAsSecond,
     relearn,
     recheck,

@@ -13,3 +13,11 @@ export const SMALL_HEAP_OPTION = '--max-semi-space-size=2';
 export function compileSparingly(): void {
   for (const option of sparingOptions) setFlagsFromString(option);
 }
+
+/**
+ * Collects garbage once the heap has grown by two fifths. On a machine with much memory V8 waits for four times the live data, and each
+ * case leaves its traces and rows as garbage. It holds for the whole process, too.
+ */
+export function collectEarly(): void {
+  setFlagsFromString('--heap-growing-percent=40');
+}
