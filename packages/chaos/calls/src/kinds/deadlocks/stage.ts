@@ -115,7 +115,11 @@ export async function stageDeadlock(context: Context, meeting: Meeting, method: 
     }
     const copied =
       copies === 0 ? '' : `the tool added ${copies === 1 ? 'a copy' : `${copies} copies`} of a row of ${table}, `;
-    return await meet(context, execution, meeting, { locks, keys }, { ...method, remark: copied + method.remark });
+    const met = await meet(context, execution, meeting, { locks, keys }, { ...method, remark: copied + method.remark });
+    // Code that expects one row, or none, may stop at those that the tool has added. Its other cases are none the worse for that.
+    if (met === null && (copies > 0 || method.prepare !== undefined))
+      return leftOut(context, statement, `the request does not send it once the tool has added rows to ${table}`);
+    return met;
   } finally {
     await locks.close();
   }
