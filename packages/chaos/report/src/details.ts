@@ -10,6 +10,7 @@ import {
   type ResilientBehavior,
 } from '@qflow/core';
 import { uniq } from 'es-toolkit/array';
+import { withAttempt } from './attempts.ts';
 import { caseCounts } from './cases/coverage.ts';
 
 /** All experiments of a run, in the order of the categories. */
@@ -26,8 +27,11 @@ export const suiteOf = ({ id }: Pick<ExperimentResult, 'id'>): string => id.spli
 export const verifiedFaults = ({ faults }: ExperimentResult): ExperimentResult['faults'] =>
   faults.filter(({ injectedAtMs, proof, isAuxiliary }) => injectedAtMs !== null && proof.proved && !isAuxiliary);
 
-/** The reason of a verdict. That of a pass lists every check, so it is told by its counts. */
-export function outcomeOf(detail: ExperimentResult): string {
+/** The reason of a verdict, led by its attempt where there were several. */
+export const outcomeOf = (detail: ExperimentResult): string => withAttempt(detail, shortReasonOf(detail));
+
+/** The reason of a pass lists every check, so it is told by its counts. */
+export function shortReasonOf(detail: ExperimentResult): string {
   if (detail.verdict !== 'pass') return detail.reason;
   const checks = counted(detail.checks.filter(({ verdict }) => verdict === 'pass').length, 'check');
   if (detail.cases !== undefined) return [checks, caseCounts(detail.cases), ...remarkCounts([detail])].join(', ');

@@ -1,5 +1,6 @@
 import type { ExperimentResult } from '@qflow/core';
 import { isPlainObject } from 'es-toolkit/predicate';
+import { endedInSimulation } from './attempts.ts';
 import { duration } from './quantities.ts';
 
 /** Times of one kind that a check measured, in words. */
@@ -10,10 +11,10 @@ export interface DistributionLine {
 
 /**
  * A line for each kind of which a check measured distributions. Such evidence is `{kind}` and, by what was measured,
- * `{n, meanMs, interval95, medianMs}`, in milliseconds; null stands for what cannot be told.
+ * `{n, meanMs, interval95, medianMs}`, in milliseconds; null stands for what cannot be told. Virtual times do not stand beside real ones.
  */
-export const distributionsOf = ({ checks }: ExperimentResult): readonly DistributionLine[] =>
-  checks.flatMap(({ evidence }) =>
+export const distributionsOf = (detail: ExperimentResult): readonly DistributionLine[] =>
+  (endedInSimulation(detail) ? [] : detail.checks).flatMap(({ evidence }) =>
     evidence.filter(isPlainObject).flatMap((measured) => {
       const { kind } = measured;
       const parts = Object.entries(measured).flatMap(([what, times]) =>

@@ -1,6 +1,8 @@
 import type { ChaosTestResults, ChaosVerdict } from '@qflow/core';
+import { repeatCounts } from './attempts.ts';
 import { isOfEndpoints, overviewOf, partialLineOf } from './cases/overview.ts';
 import { detailsOf } from './details.ts';
+import { listed } from './story/wording.ts';
 
 const alone: Readonly<Record<ChaosVerdict, string>> = {
   fail: 'failed',
@@ -12,6 +14,11 @@ const alone: Readonly<Record<ChaosVerdict, string>> = {
 
 /** How it ended, in a few words: how many of how many, by the worst of them. */
 export function headline(result: ChaosTestResults): string {
+  const repeats = repeatCounts(detailsOf(result));
+  return repeats.length === 0 ? verdictCounts(result) : `${verdictCounts(result)}, with ${listed(repeats)}`;
+}
+
+function verdictCounts(result: ChaosTestResults): string {
   const partial = partialLineOf(result);
   if (partial !== undefined) return partial;
   if (isOfEndpoints(result)) {

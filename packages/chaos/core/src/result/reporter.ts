@@ -1,4 +1,4 @@
-import type { ChaosTestResults, ExperimentResult } from './result.ts';
+import type { ChaosTestResults, ExperimentResult, StarvedAttempt } from './result.ts';
 
 /** Progress of a run as it happens; times are milliseconds. */
 export type Progress =
@@ -25,8 +25,15 @@ export type Progress =
       /** The summary will tell the same as `note`. */
       readonly isDetail?: true;
     }
-  /** The experiment did not pass on a used deployment, and runs again on a fresh one. */
-  | { readonly kind: 'repeat'; readonly id: string; readonly verdict: string; readonly reason: string }
+  /** The experiment did not pass on a used deployment or a starved host, and runs again on a fresh deployment. */
+  | {
+      readonly kind: 'repeat';
+      readonly id: string;
+      readonly verdict: string;
+      readonly reason: string;
+      /** The conditions of the next attempt, if the host was starved. */
+      readonly next?: Pick<StarvedAttempt, 'environment' | 'ratePerSecond'>;
+    }
   /** The run is cut short, and heals from here on. */
   | { readonly kind: 'cut'; readonly id: string; readonly reason: string }
   /** What was done is taken back, so many milliseconds after the cut. */

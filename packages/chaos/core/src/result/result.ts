@@ -180,6 +180,8 @@ const underFaultsSchema = z.strictObject({
 
 const attemptSchema = z.strictObject({ verdict: verdictSchema, reason: z.string() });
 
+const starvedAttemptSchema = attemptSchema.extend({ environment: z.string(), ratePerSecond: z.number() });
+
 export const detailSchema = z.strictObject({
   id: z.string(),
   question: z.string(),
@@ -237,6 +239,13 @@ export const detailSchema = z.strictObject({
   waitsMs: z.record(z.string(), z.number()).optional(),
   /** Of an inconclusive experiment: the system did not start, serve or give its data back, and no starved host explains that. */
   isCausedBySystem: z.literal(true).optional(),
+  /** Of an inconclusive experiment: it missed a bound or its steady state while the host was starved. */
+  isHostStarved: z.literal(true).optional(),
+  /**
+   * All attempts, if it was repeated because of a starved host. The other fields are those of the last one, and `artefacts` also names
+   * the files of the earlier ones. After an attempt in simulation, `metrics` is empty and all times are virtual.
+   */
+  attempts: z.array(starvedAttemptSchema).min(2).optional(),
   /** The experiments that its deployment had served, and both attempts if it was repeated on a fresh one. Absent: neither. */
   reuse: z
     .strictObject({ after: z.array(z.string()), reused: attemptSchema.optional(), fresh: attemptSchema.optional() })
@@ -406,6 +415,7 @@ export type CheckResult = z.infer<typeof checkResultSchema>;
 export type Liveness = z.infer<typeof livenessSchema>;
 export type ResilientBehavior = z.infer<typeof resilientBehaviorSchema>;
 export type FailurePoint = z.infer<typeof failurePointSchema>;
+export type StarvedAttempt = z.infer<typeof starvedAttemptSchema>;
 export type ExperimentResult = z.infer<typeof detailSchema>;
 export type ChaosTestCategoryResults = z.infer<typeof categorySchema>;
 export type Recommendation = z.infer<typeof recommendationSchema>;

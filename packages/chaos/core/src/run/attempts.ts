@@ -3,12 +3,14 @@ import { messageOf } from '../cluster/bounded.ts';
 import type { Environment } from '../cluster/environment.ts';
 import type { ResidueFinding } from '../cluster/residue.ts';
 import type { Experiment } from '../experiment/experiment.ts';
+import { rateOf } from '../experiment/terms.ts';
 import { findingsOf } from '../result/case.ts';
 import { byCause, idOfCause, joined } from '../result/causes.ts';
-import type { ExperimentResult } from '../result/result.ts';
+import type { ExperimentResult, StarvedAttempt } from '../result/result.ts';
 import { Interrupted } from './interrupted.ts';
 import type { ExperimentPlace, RunPlace } from './place.ts';
 import { ChaosTestRunner, type RunnerOptions } from './runner.ts';
+import { isOnlyStarved, type Repeat, repeatsOf, type StarvedRepeats, withoutMetrics } from './starved.ts';
 import type { ExperimentOutcome } from './verdict/experiment-outcome.ts';
 import { failurePointsOf } from './verdict/failure-points.ts';
 
@@ -34,11 +36,54 @@ interface Attempt {
   readonly after: Lease['after'];
 }
 
-type Options = RunnerOptions & { readonly place: RunPlace; readonly deployments?: Deployments | undefined };
+type Options = RunnerOptions & {
+  readonly place: RunPlace;
+  readonly deployments?: Deployments | undefined;
+  readonly whenStarved?: StarvedRepeats | undefined;
+};
 
-/** Runs an experiment, and repeats it on a fresh deployment where a used one may be the reason why it did not pass. */
+/** Runs an experiment, and repeats it where a starved host or a used deployment may be the reason why it did not pass. */
 export async function runWithRepeat(experiment: Experiment, options: Options): Promise<Attempt> {
-  const first = await attempt(experiment, options, false);
+  const first = await attempt(experiment, options);
+  const repeats = isOnlyStarved(first.outcome.detail) ? await repeatsOf(experiment, options) : [];
+  return repeats.length > 0
+    ? repeatWhileStarved(experiment, options, first, repeats)
+    : repeatIfReused(experiment, options, first);
+}
+
+async function repeatWhileStarved(
+  experiment: Experiment,
+  options: Options,
+  first: Attempt,
+  repeats: readonly Repeat[],
+): Promise<Attempt> {
+  const conditionsOf = ({ environment, target }: Options) => ({
+    environment: environment.name,
+    ratePerSecond: rateOf(experiment.workload, target),
+  });
+  const attempts: StarvedAttempt[] = [{ ...conditionsOf(options), ...verdictOf(first) }];
+  const earlierFiles: Record<string, string> = {};
+  let last = first;
+  for (const { name, changes } of repeats) {
+    if (!isOnlyStarved(last.outcome.detail) || options.signal?.aborted) break;
+    for (const [file, path] of Object.entries(last.artefacts)) earlierFiles[`attempt${attempts.length}.${file}`] = path;
+    const changed = { ...options, ...changes };
+    const next = conditionsOf(changed);
+    options.onProgress?.({ kind: 'repeat', id: experiment.name, ...verdictOf(last), next });
+    last = await attempt(experiment, changed, name);
+    if (name === 'simulation') last = { ...last, outcome: withoutMetrics(last.outcome) };
+    attempts.push({ ...next, ...verdictOf(last) });
+  }
+  if (last === first) return first;
+  // The later experiments and the run's record of its host go by the real machine.
+  const { host, overload = null } = first.outcome;
+  const artefacts = { ...last.artefacts, ...earlierFiles };
+  return withDetail({ ...last, artefacts, outcome: { ...last.outcome, host, overload } }, { attempts });
+}
+
+const verdictOf = ({ outcome: { detail } }: Attempt) => ({ verdict: detail.verdict, reason: detail.reason });
+
+async function repeatIfReused(experiment: Experiment, options: Options, first: Attempt): Promise<Attempt> {
   if (first.after === null || experiment.cases?.rewinds) return first;
   const after = [...first.after];
   if (!deservesRepeat(first) || options.signal?.aborted)
@@ -47,7 +92,7 @@ export async function runWithRepeat(experiment: Experiment, options: Options): P
   const { id, verdict, reason } = first.outcome.detail;
   options.onProgress?.({ kind: 'repeat', id, verdict, reason });
   const narrowed = withFailingCase(experiment, first);
-  const second = await attempt(narrowed ?? experiment, options, true);
+  const second = await attempt(narrowed ?? experiment, options, 'fresh');
   const fresh = second.outcome.detail;
   const reuse = { after, reused: { verdict, reason }, fresh: { verdict: fresh.verdict, reason: fresh.reason } };
   if (verdict !== 'fail') return withDetail(second, { reuse });
@@ -95,8 +140,10 @@ function deservesRepeat({ outcome: { detail, overload }, after }: Attempt): bool
   return verdict === 'fail' || verdict === 'inconclusive';
 }
 
-async function attempt(experiment: Experiment, options: Options, isRepeat: boolean): Promise<Attempt> {
-  const room = await options.place.open(isRepeat ? `${experiment.name}/fresh` : experiment.name);
+/** @param repeat the folder of a repeat, within that of the first attempt */
+async function attempt(experiment: Experiment, options: Options, repeat?: 'fresh' | Repeat['name']): Promise<Attempt> {
+  const isRepeat = repeat !== undefined;
+  const room = await options.place.open(isRepeat ? `${experiment.name}/${repeat}` : experiment.name);
   const lease = await options.deployments?.lease(experiment, room, isRepeat);
   const runner = new ChaosTestRunner({
     ...options,
@@ -111,7 +158,10 @@ async function attempt(experiment: Experiment, options: Options, isRepeat: boole
   const left = (await lease?.end(outcome.detail)) ?? [];
   const ended = withDetail(
     { outcome, artefacts: {}, after: lease?.after ?? null },
-    { residue: [...outcome.detail.residue, ...left] },
+    {
+      residue: [...outcome.detail.residue, ...left],
+      settings: { ...outcome.detail.settings, ...loweredLoadOf(experiment, options) },
+    },
   );
   try {
     return { ...ended, artefacts: await room.close() };
@@ -120,6 +170,11 @@ async function attempt(experiment: Experiment, options: Options, isRepeat: boole
     const reason = `the history could not be written: ${messageOf(thrown)}`;
     return outcome.detail.verdict === 'pass' ? withDetail(ended, { verdict: 'inconclusive', reason }) : ended;
   }
+}
+
+function loweredLoadOf({ workload }: Experiment, { target }: Options): { readonly loadShare?: number } {
+  const isLowered = rateOf(workload, target) < rateOf(workload, { ...target, loadShare: 1 });
+  return isLowered ? { loadShare: target.loadShare! } : {};
 }
 
 const withDetail = (one: Attempt, detail: Partial<ExperimentOutcome['detail']>): Attempt => ({

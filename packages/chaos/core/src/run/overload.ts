@@ -1,3 +1,4 @@
+import type { Target } from '../cluster/target.ts';
 import type { ChaosVerdict } from '../result/result.ts';
 import { overloadIn } from './phases/application.ts';
 import { NotSteady, type Stage } from './stage.ts';
@@ -11,6 +12,8 @@ export interface Overload {
   readonly cause: 'unserved' | 'queueing' | 'backlog';
   readonly ratePerSecond: number;
 }
+
+export const withHalfTheLoad = (target: Target): Target => ({ ...target, loadShare: (target.loadShare ?? 1) / 2 });
 
 /** Null also in simulation, where a seed must give the same run whatever ran before it. */
 export function overloadOf(stage: Stage, cut: unknown, verdict: ChaosVerdict): Overload | null {

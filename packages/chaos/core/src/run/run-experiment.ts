@@ -50,9 +50,11 @@ export async function runExperiment(request: ExperimentRequest): Promise<Experim
   }
   const outcome = stage === undefined ? neverDeployed(request, history, cut) : closing(request, stage, cut, residue);
   const { detail } = outcome;
+  // A starved host does not explain the errors of a system.
+  const { isHostStarved, ...unexcused } = detail;
   return {
     ...outcome,
-    detail: isCausedBySystem(detail, stage, cut) ? { ...detail, isCausedBySystem: true } : detail,
+    detail: isCausedBySystem(detail, stage, cut) ? { ...unexcused, isCausedBySystem: true } : detail,
     overload: stage === undefined ? null : overloadOf(stage, cut, detail.verdict),
   };
 }

@@ -19,9 +19,10 @@ import { type Deployments, runWithRepeat } from './attempts.ts';
 import { choose } from './choose.ts';
 import { Interrupted } from './interrupted.ts';
 import type { RawFigures } from './merge.ts';
-import type { Overload } from './overload.ts';
+import { type Overload, withHalfTheLoad } from './overload.ts';
 import type { RunPlace } from './place.ts';
 import { ChaosTestRunner, type RunnerOptions } from './runner.ts';
+import type { StarvedRepeats } from './starved.ts';
 import type { ExperimentOutcome } from './verdict/experiment-outcome.ts';
 
 export interface SuiteOptions extends Omit<RunnerOptions, 'onProgress'> {
@@ -49,6 +50,8 @@ export interface SuiteOptions extends Omit<RunnerOptions, 'onProgress'> {
   /** How many experiments run at once, each on a deployment of its own. Default: one. */
   readonly lanes?: number;
   readonly deployments?: Deployments | undefined;
+  /** Absent: an experiment stays inconclusive on a starved host. */
+  readonly whenStarved?: StarvedRepeats | undefined;
   /** The time that the run has taken before its first experiment. It counts in the run's duration. */
   readonly spentMs?: number;
   /** Asked when an experiment is due. One that is not admitted has no result. */
@@ -141,7 +144,7 @@ export class ChaosTestSuite {
   }
 
   #lowerLoad({ name, workload }: Experiment, overload: Overload): void {
-    const target = { ...this.#target, loadShare: (this.#target.loadShare ?? 1) / 2 };
+    const target = withHalfTheLoad(this.#target);
     const loweredTo = rateOf(workload, target);
     if (loweredTo >= overload.ratePerSecond) return;
     this.#target = target;
@@ -183,12 +186,8 @@ export class ChaosTestSuite {
       outcome = runner.notRun(experiment, 'inconclusive', `the framework failed: ${messageOf(thrown)}`);
     }
 
-    const { target } = options;
-    const { loadShare } = target;
-    const isLowered = rateOf(experiment.workload, target) < rateOf(experiment.workload, { ...target, loadShare: 1 });
     const result: ExperimentResult = {
       ...outcome.detail,
-      ...(isLowered ? { settings: { ...outcome.detail.settings, loadShare: loadShare! } } : {}),
       ...(experiment.cases?.isBounded && { isBounded: true }),
       startedAt,
       artefacts: { ...artefacts },
@@ -198,15 +197,22 @@ export class ChaosTestSuite {
   }
 
   /** The command that runs this experiment again with the same seed and settings. */
-  #replay({ id, verdict, checks, reuse }: ExperimentOutcome['detail']): Pick<ExperimentResult, 'replay' | 'rerun'> {
+  #replay({
+    id,
+    verdict,
+    checks,
+    reuse,
+    attempts,
+  }: ExperimentOutcome['detail']): Pick<ExperimentResult, 'replay' | 'rerun'> {
     const { environment, seed, settings, replayFlags = [], testCommandWords } = this.#options;
     const needsEarlierOnes = verdict === 'fail' && reuse !== undefined && reuse.fresh?.verdict !== 'fail';
     const finding = needsEarlierOnes ? undefined : checks.flatMap(findingsOf)[0];
     const ofTests = needsEarlierOnes ? undefined : testCommandWords;
+    const environmentName = attempts?.at(-1)?.environment ?? environment.name;
     const rerun: Rerun = {
       isOfTests: ofTests !== undefined,
       experiments: needsEarlierOnes ? [...reuse.after, id] : [...namesBehind(id)],
-      flags: ['--env', environment.name, '--seed', String(seed), ...replayFlags, ...flagsOf(settings)],
+      flags: ['--env', environmentName, '--seed', String(seed), ...replayFlags, ...flagsOf(settings)],
       testCommand: [...(ofTests ?? [])],
       repeatsInOneCase: finding?.cases[0] !== undefined,
     };

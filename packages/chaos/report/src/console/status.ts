@@ -1,4 +1,5 @@
 import type { Progress } from '@qflow/core';
+import { conditionsText } from '../attempts.ts';
 import { duration } from '../quantities.ts';
 import { termFor } from '../terms.ts';
 import { fit, oneLine } from './width.ts';
@@ -110,10 +111,13 @@ export function logLine(progress: Progress): string | null {
       return oneLine(`${progress.id}: ${progress.description}: ${termFor(progress.stage)}`);
     case 'cut':
       return oneLine(`${progress.id}: cut short, and healing: ${progress.reason}`);
-    case 'repeat':
-      return oneLine(
-        `${progress.id}: ${progress.verdict} on a reused deployment, so it runs again on a fresh one: ${progress.reason}`,
-      );
+    case 'repeat': {
+      const why =
+        progress.next === undefined
+          ? 'on a reused deployment, so it runs again on a fresh one'
+          : `on a starved host, so it runs again ${conditionsText(progress.next)}`;
+      return oneLine(`${progress.id}: ${progress.verdict} ${why}: ${progress.reason}`);
+    }
     case 'harm-removed':
       return oneLine(
         `${progress.id}: faults removed ${Math.round(progress.harmRemovedMs)} ms after the abort, all ready after ${Math.round(progress.readyMs)} ms`,

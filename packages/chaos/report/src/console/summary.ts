@@ -2,6 +2,7 @@ import type { ChaosTestResults, ExperimentResult } from '@qflow/core';
 import picocolors from 'picocolors';
 import { keyMetrics, readingText } from '../analysis/key-metrics.ts';
 import { objectivesOf } from '../analysis/objectives.ts';
+import { attemptLines, repeatCounts } from '../attempts.ts';
 import { caseCounts } from '../cases/coverage.ts';
 import { caseTablesOf, endpointCounts, endpointGaps, endpointsOfRun, pathLists } from '../cases/endpoints.ts';
 import { isOfEndpoints, partialLineOf } from '../cases/overview.ts';
@@ -75,6 +76,9 @@ export function summary(result: ChaosTestResults, options: SummaryOptions): stri
     distributionsOf(detail).map(({ kind, text }) => `${detail.id}: ${kind}: ${text}`),
   );
   section('Measured times', distributions);
+
+  const attempts = detailsOf(result).flatMap((detail) => attemptLines(detail).map((line) => `${detail.id}: ${line}`));
+  section('Repeated on a starved host', attempts.map(readable));
 
   const missing = partsLeftOut(result);
   const kinds = missing.filter(({ lacks }) => lacks !== undefined);
@@ -226,7 +230,7 @@ function totals(result: ChaosTestResults): string {
 
 function circumstances(result: ChaosTestResults): string {
   const { run } = result;
-  const remarks = remarkCounts(detailsOf(result));
+  const remarks = [...remarkCounts(detailsOf(result)), ...repeatCounts(detailsOf(result))];
   const remarked = remarks.length === 0 ? '' : `, with ${listed(remarks)}`;
   return `in ${duration(run.durationMs)}${remarked}: ${targetTitle(run.target, sourceOf(result.run))} on ${run.environment}, seed ${run.seed}`;
 }

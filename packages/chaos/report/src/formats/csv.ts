@@ -1,3 +1,4 @@
+import { withAttempt } from '../attempts.ts';
 import { partialLineOf } from '../cases/overview.ts';
 import { detailsOf, failurePointsOf, headlines, resilientBehaviorsOf } from '../details.ts';
 import { withoutControls } from '../markup.ts';
@@ -24,7 +25,7 @@ export const csv: ReportFormat = {
         detailsOf(result).map((detail) => [
           detail.id,
           detail.verdict,
-          (detail.isBounded && partialLineOf(result)) || detail.reason,
+          (detail.isBounded && partialLineOf(result)) || withAttempt(detail, detail.reason),
           detail.seed,
           detail.durationMs,
           ...headlines.flatMap(({ metric }) => {

@@ -1,5 +1,6 @@
 import type { ChaosTestResults, ExperimentResult } from '@qflow/core';
 import { categoriesOf } from '@qflow/core';
+import { attemptLines } from '../attempts.ts';
 import { partialLineOf } from '../cases/overview.ts';
 import { escapeMarkup, withoutControls } from '../markup.ts';
 import { remarksOf } from '../remarks.ts';
@@ -43,9 +44,10 @@ function testCase(detail: ExperimentResult, partial: string | undefined): string
   return parts.length === 0 ? `${opening}/>` : `${opening}>\n${parts.join('')}    </testcase>`;
 }
 
-/** Warnings and accepted failures stand in the output of their case, which no reader counts as a failure. */
+/** Attempts, warnings and accepted failures stand in the output of their case, which no reader counts as a failure. */
 function outputOf(detail: ExperimentResult): string | null {
-  const lines = remarksOf(detail).flatMap(({ kind, text, check }) => [`${kind} ${text}`, ...trailOf(check).requests]);
+  const remarks = remarksOf(detail).flatMap(({ kind, text, check }) => [`${kind} ${text}`, ...trailOf(check).requests]);
+  const lines = [...attemptLines(detail), ...remarks];
   return lines.length === 0 ? null : `<system-out>${escapeMarkup(withoutControls(lines.join('\n')))}</system-out>`;
 }
 

@@ -9,6 +9,7 @@ import {
 } from '@qflow/core';
 import { recommendationsOf } from '../analysis/recommendations.ts';
 import { resilienceScore } from '../analysis/score.ts';
+import { attemptLines, withAttempt } from '../attempts.ts';
 import { caseCounts } from '../cases/coverage.ts';
 import { endpointCounts, endpointsOfRun, endpointWord, isToldByPath } from '../cases/endpoints.ts';
 import { pictureOf } from '../cases/text.ts';
@@ -17,8 +18,8 @@ import {
   detailsOf,
   headlinesIn,
   isOfApplication,
-  outcomeOf,
   partsLeftOut,
+  shortReasonOf,
   worstFirst,
 } from '../details.ts';
 import { distributionsOf } from '../distributions.ts';
@@ -99,6 +100,12 @@ function page(result: ChaosTestResults): string {
       ),
     ),
     ...section(
+      'Repeated on a starved host',
+      details.flatMap((detail) =>
+        attemptLines(detail).map((line) => `**${text(detail.id)}**, ${text(readable(line))}`),
+      ),
+    ),
+    ...section(
       'Left out',
       partsLeftOut(result).map(
         ({ what, why, experiments }) => `${text(what)}: ${text(why)} (${experiments.map(text).join(', ')})`,
@@ -116,7 +123,12 @@ function page(result: ChaosTestResults): string {
 }
 
 const resultOf = (detail: ExperimentResult): string =>
-  readable(detail.verdict === 'pass' && detail.underFaults ? `${detail.reason} (${outcomeOf(detail)})` : detail.reason);
+  withAttempt(
+    detail,
+    readable(
+      detail.verdict === 'pass' && detail.underFaults ? `${detail.reason} (${shortReasonOf(detail)})` : detail.reason,
+    ),
+  );
 
 const section = (title: string, entries: readonly string[]): readonly string[] =>
   entries.length === 0 ? [] : [`## ${title}`, '', ...entries.map((entry) => `- ${entry}`), ''];

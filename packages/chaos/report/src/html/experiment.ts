@@ -1,5 +1,6 @@
 import type { CheckResult, ExperimentResult, FaultRecord } from '@qflow/core';
 import { recommendationsOf } from '../analysis/recommendations.ts';
+import { attemptLines, withAttempt } from '../attempts.ts';
 import { hasBroken, type headlinesIn, outcomeOf } from '../details.ts';
 import { distributionsOf } from '../distributions.ts';
 import { type ExperimentTrend, trendParameters } from '../history/trend.ts';
@@ -44,11 +45,11 @@ export function experiment(
 
   return markup`
 <article id="${anchorOf(detail)}" class="${filterClasses(detail)}"><details${isOpen ? markup` open` : ''}>
-<summary class="row">${verdictOf(verdict)}<h2>${detail.id}</h2>${hasTimeline ? smallTimeline(detail) : ''}${figures}<span class="gist">${hasBroken(detail) ? story.seen : readable(outcomeOf(detail))}${lastRuns(trend)}</span></summary>
+<summary class="row">${verdictOf(verdict)}<h2>${detail.id}</h2>${hasTimeline ? smallTimeline(detail) : ''}${figures}<span class="gist">${hasBroken(detail) ? withAttempt(detail, story.seen) : readable(outcomeOf(detail))}${lastRuns(trend)}</span></summary>
 <div class="detail">
 <p><b>${detail.question}</b> <span class="quiet">Expected: ${detail.expectation}</span></p>
 ${hasBroken(detail) ? told(story) : verdict === 'pass' ? '' : markup`<p>${story.seen}</p>`}
-${boundList(boundsOf(detail))}
+${attemptLines(detail).map((line) => markup`<p class="quiet">${capital(readable(line))}</p>\n`)}${boundList(boundsOf(detail))}
 ${breaches.map((breach, at) => breachFound(breach, at, detail))}
 ${detail.cases ? '' : advice(detail)}${remarksOf(detail).map((remark) => remarked(remark, detail))}
 ${detail.cases ? coverage(detail) : timeline(detail)}${responses(detail)}

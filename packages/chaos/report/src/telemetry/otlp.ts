@@ -73,7 +73,7 @@ function spansOf(result: ChaosTestResults): readonly object[] {
 }
 
 function experimentSpans(detail: ExperimentResult, parent: string, idOf: (text: string) => string): readonly Span[] {
-  const { id, verdict, startedAt, durationMs, phases, faults, seed } = detail;
+  const { id, verdict, startedAt, durationMs, phases, faults, seed, attempts } = detail;
   const fromMs = Date.parse(startedAt);
   const own = idOf('experiment');
   const hasBroken = verdict === 'fail' || verdict === 'aborted';
@@ -85,7 +85,12 @@ function experimentSpans(detail: ExperimentResult, parent: string, idOf: (text: 
       parent,
       fromMs,
       toMs: atMs(durationMs),
-      attributes: { 'chaos.verdict': verdict, 'chaos.seed': seed, 'chaos.nodes': detail.clusterSize },
+      attributes: {
+        'chaos.verdict': verdict,
+        'chaos.seed': seed,
+        'chaos.nodes': detail.clusterSize,
+        ...(attempts && { 'chaos.attempt': attempts.length, 'chaos.environment': attempts.at(-1)!.environment }),
+      },
       // What stays open is neither.
       ...(verdict === 'pass' || hasBroken ? { isOk: !hasBroken } : {}),
       ...(hasBroken ? { message: storyOf(detail).seen } : {}),

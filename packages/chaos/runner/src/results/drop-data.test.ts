@@ -13,7 +13,8 @@ test("keeps the data of Qflow's nodes only where something was found, and logs a
   for (const [id, verdict] of Object.entries(verdicts)) {
     for (const part of ['cluster/node-0/data', 'logs'])
       mkdirSync(join(run, id, 'deployment', part), { recursive: true });
-    dropQflowData(run).onExperimentEnd!({ id, verdict } as ExperimentResult);
+    const artefacts: ExperimentResult['artefacts'] = { deployment: join(id, 'deployment') };
+    dropQflowData(run).onExperimentEnd!({ id, verdict, artefacts } as ExperimentResult);
   }
 
   expect(Object.keys(verdicts).map((id) => [there(id, 'cluster/node-0/data'), there(id, 'logs')])).toEqual([

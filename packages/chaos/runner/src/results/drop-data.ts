@@ -12,9 +12,9 @@ export function qflowNodesIn(deployment: string): string[] {
 /** The data of Qflow's nodes explains a failure, and after a pass nobody looks at it. Other deployments delete theirs as they end. */
 export const dropQflowData = (runDirectory: string): Reporter => ({
   name: 'drop-data',
-  onExperimentEnd({ id, verdict }) {
-    if (verdict !== 'pass') return;
-    for (const node of qflowNodesIn(join(runDirectory, id, 'deployment')))
+  onExperimentEnd({ verdict, artefacts: { deployment } }) {
+    if (verdict !== 'pass' || deployment === undefined) return;
+    for (const node of qflowNodesIn(join(runDirectory, deployment)))
       rmSync(join(node, 'data'), { recursive: true, force: true });
   },
 });

@@ -20,6 +20,7 @@ import { fileOf } from '../request/one-run.ts';
 import { isRankedByTraffic, quickSetAfterTrial } from '../request/quick.ts';
 import type { RunRequest } from '../request/request.ts';
 import { checkEnough, dealt } from '../request/shard.ts';
+import { simulationFallbackOf } from '../request/simulation-fallback.ts';
 import { exitCodeUnder } from '../results/fail-on.ts';
 import { recordFile } from '../results/keep.ts';
 import { prune } from '../results/prune.ts';
@@ -34,7 +35,7 @@ import type { Mode } from './mode.ts';
 import { notRunLine } from './not-run.ts';
 import { plan } from './plan.ts';
 import { sparedServicesLine } from './spared-services.ts';
-import { isOfEndpointsAlone, onStage, type Stage, type Work } from './stage.ts';
+import { isOfEndpointsAlone, onStage, placeFor, type Stage, type Work } from './stage.ts';
 import { untestedPowerLine } from './untested-power.ts';
 
 const overloadWords = {
@@ -78,12 +79,14 @@ async function runSuite(run: Admitted, { options, earlier, note, trial, pool, sp
     );
   }
   const figures: RawFigures[] = [];
+  const simulation = simulationFallbackOf(request);
   const suite = new ChaosTestSuite({
     ...options,
     catalogue: inOneRun(options.catalogue, casesMs, budgetMs === null ? undefined : earlier),
     // The jobs of tests are the workers of one experiment.
     lanes: applicationOf(request.target)?.application.hosting.tests ? 1 : (jobs ?? 1),
     deployments: pool,
+    whenStarved: { simulation: simulation && { environment: simulation, place: placeFor(simulation, run) } },
     spentMs: spentMs(),
     ...(budgetMs !== null && { admits }),
     onRawFigures: (one) => figures.push(one),

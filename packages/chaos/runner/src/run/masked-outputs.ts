@@ -4,23 +4,17 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type { AlertChannel, Reporter, RunPlace } from '@qflow/core';
 import type { Mask } from '@qflow/host/secrets';
-import type { RunRequest } from '../request/request.ts';
 import { namesIn } from '../results/read.ts';
 
 interface Outputs {
   readonly reporters: readonly Reporter[];
   readonly alerts: readonly AlertChannel[];
-  readonly place: RunPlace;
 }
 
-/** Every way out of a running suite, masked. */
-export const maskedOutputs = (
-  { reporters, alerts, place }: Outputs,
-  { mask, own }: Pick<RunRequest, 'mask' | 'own'>,
-): Outputs => ({
+/** Every way out of a running suite but its files, masked. */
+export const maskedOutputs = ({ reporters, alerts }: Outputs, mask: Mask): Outputs => ({
   reporters: reporters.map((reporter) => maskedReporter(reporter, mask)),
   alerts: alerts.map((channel) => maskedChannel(channel, mask)),
-  place: maskedPlace(place, mask, own !== null),
 });
 
 const maskedReporter = (reporter: Reporter, mask: Mask): Reporter => ({
@@ -36,7 +30,7 @@ const maskedChannel = (channel: AlertChannel, mask: Mask): AlertChannel => ({
 });
 
 /** Masks the history as it is written. Logs are masked once more at the end, with the secrets that the run has learned meanwhile. */
-const maskedPlace = (place: RunPlace, mask: Mask, isForeign: boolean): RunPlace => ({
+export const maskedPlace = (place: RunPlace, mask: Mask, isForeign: boolean): RunPlace => ({
   ...place,
   async open(experiment) {
     const opened = await place.open(experiment);

@@ -1,5 +1,6 @@
 import {
   type ChaosTestConfig,
+  type Environment,
   type Experiment,
   exitCodeOf,
   Halted,
@@ -8,6 +9,7 @@ import {
   Misuse,
   type Reporter,
   type Reservation,
+  type RunPlace,
   type SuiteOptions,
   type Target,
 } from '@qflow/core';
@@ -31,7 +33,7 @@ import { version } from '../terminal/version.ts';
 import type { Admitted } from './admission.ts';
 import { auditOf } from './audit.ts';
 import { describeSize } from './configuration-size.ts';
-import { maskedOutputs, maskLogs } from './masked-outputs.ts';
+import { maskedOutputs, maskedPlace, maskLogs } from './masked-outputs.ts';
 import { withRevisedRoles } from './revised-roles.ts';
 import { runPlace } from './run-place.ts';
 import { guardedTrial, NotAsDescribed, type Trial, type TrialOptions } from './trial.ts';
@@ -218,12 +220,13 @@ const sizesOf = ({ experiments }: Work): readonly string[] =>
   experiments.flatMap(({ name, configuration }) => (configuration ? `${name}: ${describeSize(configuration)}` : []));
 
 function optionsOf(
-  { request, runId, directory, killSwitch, io }: Admitted,
+  run: Admitted,
   { experiments }: Work,
   target: Target,
   printers: readonly Reporter[],
   signal: AbortSignal,
 ): SuiteOptions {
+  const { request, runId, directory, killSwitch, io } = run;
   const { catalogues, environment, own } = request;
   const { reporters, metrics } = catalogues.registry;
   const options = {
@@ -235,7 +238,7 @@ function optionsOf(
     version: version(),
     audit: auditOf(request, io.environment),
     killSwitch,
-    place: runPlace({ directory, runId, hasProcesses: environment.name !== 'simulation', maskLog: request.mask.log }),
+    place: placeFor(environment, run),
     reporters: [
       ...printers,
       ...reporters.all,
@@ -245,8 +248,13 @@ function optionsOf(
     metrics: [...metrics.all, ...(own?.metrics ?? [])],
     signal,
   };
-  const outputs = maskedOutputs(options, request);
-  return { ...options, ...outputs, place: compressingPlace(outputs.place, directory.path, request.compress === true) };
+  return { ...options, ...maskedOutputs(options, request.mask) };
+}
+
+export function placeFor({ name }: Environment, { request, runId, directory }: Admitted): RunPlace {
+  const { mask, own, compress = false } = request;
+  const plain = runPlace({ directory, runId, hasProcesses: name !== 'simulation', maskLog: mask.log });
+  return compressingPlace(maskedPlace(plain, mask, own !== null), directory.path, compress);
 }
 
 /** Throws the error on, unless it is an interruption, a halt or a failed trial. */

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { memoryPlace, resultSchema } from '@qflow/core';
+import { resultSchema } from '@qflow/core';
 import { credentialsIn, credentialsOfVariables, maskOf, valuesNamed } from '@qflow/host/secrets';
 import { recordOf } from '@qflow/report';
 import { descriptionOf, httpSystem } from '@qflow/systems';
@@ -133,9 +133,8 @@ test('alerts and reporters get masked copies', async () => {
     {
       alerts: [{ name: 'a', on: ['abort'], send: receive }],
       reporters: [{ name: 'r', onProgress: receive }],
-      place: memoryPlace(),
     },
-    { mask: maskOf([secret]), own: null },
+    maskOf([secret]),
   );
 
   await alerts[0]?.send({ event: 'abort', run: 'r', experiment: 'nodes/a', at: '', reason: secret });

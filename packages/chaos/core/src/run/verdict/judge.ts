@@ -83,6 +83,8 @@ export interface Judgement {
   readonly verdict: Exclude<ChaosVerdict, 'not-runnable'>;
   readonly reason: string;
   readonly cause?: string;
+  /** The verdict is open because the host was starved. */
+  readonly isHostStarved?: true;
   readonly checks: readonly CheckResult[];
   readonly withoutFindings?: Pick<Judgement, 'verdict' | 'reason'>;
   /** Failed checks that decide nothing, and are not among `checks`. */
@@ -184,8 +186,8 @@ function verdictOf(judged: readonly Judged[], findings: Findings): Outcome {
     return because('aborted', 'stopped for safety', cut.message);
   if (cut instanceof Interrupted) return { verdict: 'aborted', reason: cut.message };
   if (cut instanceof NotSteady) {
-    const why = findings.starvation === null ? '' : ` (the host was starved: ${findings.starvation})`;
-    return open('no steady state', `${cut.message}${why}`);
+    if (findings.starvation === null) return open('no steady state', cut.message);
+    return starved(open('no steady state', `${cut.message} (the host was starved: ${findings.starvation})`));
   }
   if (cut !== undefined) return open('the run was cut short', messageOf(cut));
 
@@ -202,6 +204,7 @@ function verdictOf(judged: readonly Judged[], findings: Findings): Outcome {
     const hasNoSay = isSpare === true || (isControlRun && isTimed) || (isDrawn && isUnmet === true);
     return verdict === 'inconclusive' && !hasNoSay;
   });
+  if (undecided?.isHostStarved) return starved(open(undecided.name, undecided.reason));
   if (undecided !== undefined) return open(undecided.name, undecided.reason);
 
   const held = judged.filter(({ verdict }) => verdict === 'pass').map(({ name }) => name);
@@ -218,7 +221,7 @@ function verdictOf(judged: readonly Judged[], findings: Findings): Outcome {
   };
 }
 
-type Outcome = Pick<Judgement, 'verdict' | 'reason' | 'cause'>;
+type Outcome = Pick<Judgement, 'verdict' | 'reason' | 'cause' | 'isHostStarved'>;
 
 const because = (verdict: Outcome['verdict'], cause: string, particulars: string | undefined): Outcome => ({
   verdict,
@@ -227,6 +230,8 @@ const because = (verdict: Outcome['verdict'], cause: string, particulars: string
 });
 
 const open = (cause: string, particulars: string | undefined): Outcome => because('inconclusive', cause, particulars);
+
+const starved = (outcome: Outcome): Outcome => ({ ...outcome, isHostStarved: true });
 
 const quoted = (kinds: readonly string[]): string => kinds.map((kind) => `"${kind}"`).join(' or ');
 
