@@ -19,6 +19,8 @@ export class NodeDidNotStart extends Error {
   readonly node: string;
   /** The node's own failure. Null where the cause lies with the framework or the machine. */
   readonly failure: 'exited' | 'late' | null;
+  /** In what way the host was starved, where that explains a failed deployment. */
+  starvation: string | null = null;
 
   constructor(node: ClusterNode, why: string, failure: NodeDidNotStart['failure'] = null) {
     super(`${node.name} did not start: ${why}`);

@@ -2,6 +2,7 @@ import { linearizable, noLostWrites } from '@qflow/checkers';
 import { type Flaws, fakeEnvironment, fakeTarget } from '@qflow/testkit';
 import { expect, test } from 'vitest';
 import type { Environment } from '../cluster/environment.ts';
+import { NodeDidNotStart } from '../cluster/starting.ts';
 import { experiment } from '../experiment/define.ts';
 import { at, seconds } from '../experiment/timeline.ts';
 import { crash } from '../faults/crash.ts';
@@ -108,6 +109,18 @@ test('a host that keeps a cluster from its steady state is a cause too', async (
   const { attempts } = await run(optionsOf([{ starvedMs: 2_000, deadNode: 'n3' }, sound]));
 
   expect(attempts).toEqual(['processes 50 inconclusive', 'processes 25 pass']);
+});
+
+test.for<[string | null, string[] | undefined]>([
+  ['900 ms without running', ['processes 50 inconclusive', 'processes 25 inconclusive', 'simulation 50 pass']],
+  [null, undefined],
+])('a late start is repeated only if the host was starved: %s', async ([starvation, expected]) => {
+  const late = Object.assign(new NodeDidNotStart({ name: 'n1', index: 0 }, 'it is late', 'late'), { starvation });
+  const environment = { ...machine([]), deploy: () => Promise.reject(late) };
+
+  const { attempts } = await run({ ...optionsOf([]), environment });
+
+  expect(attempts).toEqual(expected);
 });
 
 test.for<[string, Flaws, string]>([

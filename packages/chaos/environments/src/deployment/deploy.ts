@@ -9,6 +9,7 @@ import { firstStartOf } from './first-start.ts';
 import { type Infrastructure, openInfrastructure, type Platform } from './infrastructure.ts';
 import type { NodeProcess } from './node-process.ts';
 import type { DeploymentOptions } from './safety-net.ts';
+import { noteStarvation } from './starved-start.ts';
 
 const MOST_NAMED = 3;
 
@@ -23,9 +24,10 @@ export async function deploy(request: DeployRequest, options: DeploymentOptions,
     await unlessAborted(request.signal, async () => {
       await Promise.all([
         infrastructure.watchdog.watching,
-        startInOrder(infrastructure, deployed).catch(async (error) =>
-          Promise.reject(await withRefusals(error, infrastructure, cluster)),
-        ),
+        startInOrder(infrastructure, deployed).catch(async (error) => {
+          await noteStarvation(error, cluster);
+          throw await withRefusals(error, infrastructure, cluster);
+        }),
       ]);
       const exited = () => deployed.nodes.find((found) => found.state() === 'gone')?.node;
       await untilReady(cluster, exited, startTimeoutMs(request.target));

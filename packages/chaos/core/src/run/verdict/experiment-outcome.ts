@@ -6,6 +6,7 @@ import type { HistoryRecorder } from '../../cluster/recorder.ts';
 import type { ResidueFinding } from '../../cluster/residue.ts';
 import { asksForLeader } from '../../cluster/selection.ts';
 import { serversOf } from '../../cluster/services.ts';
+import { NodeDidNotStart } from '../../cluster/starting.ts';
 import type { LeftOut } from '../../experiment/experiment.ts';
 import { operationsUnderHarm } from '../../metrics/availability.ts';
 import { measureAll } from '../../metrics/catalogue.ts';
@@ -183,10 +184,16 @@ export function neverDeployed(
     starvation: null,
     cut: thrown ?? new Error('unknown'),
   });
-  const cause = 'the cluster did not start';
-  const why = judgement.verdict === 'inconclusive' && { cause, reason: `${cause}: ${messageOf(thrown)}` };
+  const why = judgement.verdict === 'inconclusive' && whyNotStarted(thrown);
   const outcome = unharmed({ ...identity(request), ...judgement, ...why }, request.settings);
   return { ...outcome, detail: { ...outcome.detail, checks: [...explained(judgement.checks, frameworkChecks(null))] } };
+}
+
+function whyNotStarted(thrown: unknown): Pick<Judgement, 'cause' | 'reason' | 'isHostStarved'> {
+  const cause = 'the cluster did not start';
+  const reason = `${cause}: ${messageOf(thrown)}`;
+  if (!(thrown instanceof NodeDidNotStart) || thrown.starvation === null) return { cause, reason };
+  return { cause, reason: `${reason} (the host was starved: ${thrown.starvation})`, isHostStarved: true };
 }
 
 /** An outcome of an experiment that was not begun, or not further than its deployment. */

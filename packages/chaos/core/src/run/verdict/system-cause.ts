@@ -15,7 +15,7 @@ export function isCausedBySystem(
   cut: unknown,
 ): boolean {
   if (verdict !== 'inconclusive') return false;
-  if (stage === undefined) return cut instanceof NodeDidNotStart && cut.failure === 'exited';
+  if (stage === undefined) return cut instanceof NodeDidNotStart && cut.failure === 'exited' && cut.starvation === null;
   const isStarved = stage.host.starvation() !== null;
   if (stage.hasBacklog && !isStarved) return true;
   if (cut !== undefined && !(cut instanceof NotSteady)) return false;
