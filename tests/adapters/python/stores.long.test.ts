@@ -20,6 +20,7 @@ test.for([
   ['row security applies to a role that has logged in before', 'test_tenants.py', tenants('admin', 'application')],
   ['no PGUSER overrides the role of the settings', 'test_own_role.py', {}],
   ['a URL keeps its role', 'test_own_role.py', { POLLS_URL: urlOf('polls') }],
+  ['requests share no session whose scope the test has made', 'test_session_scope.py', {}],
 ] as const)('%s, so the bug fails and its twin passes', { timeout }, async ([, file, variables]) => {
   const buggy = await run(file, { ...variables, BUG: '1' });
   const sound = await run(file, { ...variables, BUG: '0' });

@@ -1,10 +1,12 @@
 """A scoped session gives each call of a case its own session. No request ends that one, so the adapter does."""
 
+from collections import UserDict
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from typing import Any
 
 from .. import hooks
+from ..tool import serving
 
 _scopes: list[Any] = []
 # By the id of the session that each has given to the test.
@@ -18,6 +20,26 @@ def install(orm: Any) -> None:
     def remember() -> None:
         _scopes[:] = living()
         _of_test.update((id(session), scope) for scope, session in _present_sessions())
+        for scope in filter(_has_scope_of_test, _scopes):
+            hooks.replace(scope.registry, registry=_SessionsOfRequest(scope.registry.registry))
+
+
+def _has_scope_of_test(scope: Any) -> bool:
+    """Only a test binds its sessions to one connection. A scope by thread keeps requests apart already."""
+    bind = getattr(scope.session_factory, "kw", {}).get("bind")
+    return hooks.is_instance(bind, "sqlalchemy.engine", "Connection") and isinstance(scope.registry.registry, dict)
+
+
+class _SessionsOfRequest(UserDict[Any, Any]):
+    """The scope of a test may be its application. Two requests would then share one session, and end it for each other."""
+
+    def __init__(self, of_test: dict[Any, Any]) -> None:
+        self._of_test = of_test
+
+    @property
+    def data(self) -> dict[Any, Any]:  # type: ignore[override]
+        served = serving.current.get()
+        return self._of_test if served is None else served.own(self._of_test, self._of_test.copy)
 
 
 def own_session(of_test: Any) -> Any:
