@@ -31,7 +31,7 @@ def _has_scope_of_test(scope: Any) -> bool:
 
 
 class _SessionsOfRequest(UserDict[Any, Any]):
-    """A test may scope by its application. Two requests would then share one session, and end it for each other."""
+    """The sessions of the present request. Under a scope such as the application, two requests would share one."""
 
     def __init__(self, of_test: dict[Any, Any]) -> None:
         self._of_test = of_test

@@ -116,7 +116,7 @@ export async function stageDeadlock(context: Context, meeting: Meeting, method: 
     const copied =
       copies === 0 ? '' : `the tool added ${copies === 1 ? 'a copy' : `${copies} copies`} of a row of ${table}, `;
     const met = await meet(context, execution, meeting, { locks, keys }, { ...method, remark: copied + method.remark });
-    // Code that expects one row, or none, may stop at those that the tool has added. Its other cases are none the worse for that.
+    // Code that expects exactly one row fails on the added rows, before its statement. A missed call would leave its path untested.
     if (met === null && (copies > 0 || method.prepare !== undefined))
       return leftOut(context, statement, `the request does not send it once the tool has added rows to ${table}`);
     return met;
