@@ -55,9 +55,7 @@ function missingIn(engine: Engine, image: string): Promise<readonly string[] | n
 }
 
 async function extended(engine: Engine, base: string, names: readonly string[]): Promise<string> {
-  const files = names.flatMap((name) =>
-    hostFilesOf(name).map((file, index) => [file, index === 0 ? `/usr/bin/${name}` : file] as const),
-  );
+  const files = names.flatMap(hostFilesOf);
   if (files.length === 0) return base;
   const tag = tagOf(`${await idOf(engine, base)}`, process.version, ...files.flat());
   if ((await idOf(engine, tag)) !== null) return tag;
