@@ -5,6 +5,8 @@ import { StatementTable } from './statements.ts';
 import { Uncommitted } from './uncommitted.ts';
 
 const READ_EVERY_MS = 100;
+/** A connection that its client has closed stays live until the store has closed it too. That of a pool stays for good. */
+const CLOSING_MS = 500;
 
 /** Sorts the calls of a run by the times at which they have begun. No test waits for that, since the proxies keep the calls. */
 export class CallLog {
@@ -14,6 +16,7 @@ export class CallLog {
   /** The number of durable calls, by the same lists. */
   readonly commits = new WeakMap<readonly Statement[], number>();
   readonly #migrations = new Migrations();
+  #leftForClosingMs = CLOSING_MS;
   hasMissedTable = false;
   /** The proxies have dropped calls, since too many came between two readings. */
   hasGaps = false;
@@ -44,7 +47,13 @@ export class CallLog {
 
   /** Whether slow migrations have just ended, and no connection would notice a restart of the stores. */
   async mayCopyStores(): Promise<boolean> {
-    return (await this.#read()).connections === 0 && this.#migrations.areWorthCopy;
+    for (;;) {
+      const { connections } = await this.#read();
+      if (!this.#migrations.areWorthCopy) return false;
+      if (connections === 0 || this.#leftForClosingMs <= 0) return connections === 0;
+      this.#leftForClosingMs -= READ_EVERY_MS;
+      await this.#clock.sleep(READ_EVERY_MS);
+    }
   }
 
   async #read(): Promise<TapReading> {
