@@ -27,9 +27,12 @@ def connect_natively():
 
 
 def relay():
+    """Writes nothing, since a write of its own would make the rows of a replay depend on timing."""
+    sent = set()
     while not threading.Event().wait(0.05):
         with suppress(psycopg.Error), psycopg.connect(os.environ["DATABASE_URL"], autocommit=True) as db:
-            for _ in db.execute("DELETE FROM outbox RETURNING id").fetchall():
+            for transaction in set(db.execute("SELECT xmin::text FROM outbox")) - sent:
+                sent.add(transaction)
                 with suppress(OSError):
                     socket.create_connection(("127.0.0.1", PORT)).close()
                 relayed.set()
