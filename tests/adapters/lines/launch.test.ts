@@ -10,8 +10,10 @@ afterAll(() => rmSync(directory, { recursive: true }));
 const stacksFile = join(directory, 'stacks.jsonl');
 writeFileSync(stacksFile, '');
 writeFileSync(join(directory, 'entry.sh'), 'exec gosu app node server.js');
-writeFileSync(join(directory, 'packaged'), '', { mode: 0o755 });
-truncateSync(join(directory, 'packaged'), 50 * 2 ** 20);
+for (const name of ['packaged', 'python3.15']) {
+  writeFileSync(join(directory, name), '', { mode: 0o755 });
+  truncateSync(join(directory, name), 50 * 2 ** 20);
+}
 
 const variablesOf = ([executable = '', ...words]: readonly string[], environment = {}) =>
   serverVariables({ directory, stacksFile }, { executable, arguments: words, environment, directory });
@@ -30,6 +32,13 @@ test.each(['setpriv --reuid=1 node a.js', 'node --permission a.js', 'sh entry.sh
   '"%s" gets no file that it might be unable to load',
   (command) => {
     expect(variablesOf(command.split(' '))).not.toHaveProperty('NODE_OPTIONS');
+  },
+);
+
+test.each(['./python3.15 serve.py', 'node server.js ./python3.15'])(
+  'a large Python in "%s" is no packaged program',
+  (command) => {
+    expect(variablesOf(command.split(' '))).toHaveProperty('NODE_OPTIONS');
   },
 );
 

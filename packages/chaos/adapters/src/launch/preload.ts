@@ -13,6 +13,8 @@ const MOST_SCRIPT_BYTES = 16_384;
 const MOST_WORDS = 500;
 /** A program that has Node.js packed into it is larger. */
 const PACKAGED_BYTES = 20 * 2 ** 20;
+/** These are as large where they are linked statically. */
+const interpreters = /^(?:node(?:js)?|python)[\d.-]*t?$/;
 const restrictingOptions = /^--(?:(?:experimental-)?permission|experimental-(?:policy|(?:default-)?config-file))$/;
 const restrictingPrograms =
   /^(?:su|sudo|doas|gosu|su-exec|runuser|setpriv|chpst|(?:s6-)?setuidgid|start-stop-daemon|supervisord|chroot|unshare|nsenter|bwrap|firejail|sandbox-exec)$/;
@@ -29,7 +31,7 @@ export function canPreload({ executable, arguments: given, environment, director
   const words = new Set([executable, ...[...given, environment.NODE_OPTIONS ?? ''].flatMap(wordsOf)]);
   for (const word of words) {
     if (restrictingOptions.test(word) || restrictingPrograms.test(basename(word))) return false;
-    if (/^node(?:js)?[\d.-]*$/.test(basename(word))) continue;
+    if (interpreters.test(basename(word))) continue;
     const candidates = (word === executable ? folders : ['.']).map((folder) => resolve(directory, folder, word));
     const path = candidates.find((one) => statsOf(one)?.isFile());
     if (path === undefined) continue;
