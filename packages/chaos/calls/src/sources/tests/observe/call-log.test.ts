@@ -25,6 +25,7 @@ test('a connection that stays prevents the copy, and is waited for only once', a
   const { log, clock } = afterMigrations(Infinity);
   expect(await log.mayCopyStores()).toBe(false);
   const waitedNs = clock.nowNs();
+  expect(waitedNs).toBeGreaterThan(0);
 
   expect([await log.mayCopyStores(), clock.nowNs()]).toEqual([false, waitedNs]);
 });
