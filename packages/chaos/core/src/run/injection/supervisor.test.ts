@@ -2,7 +2,8 @@ import { historyFrom } from '@qflow/checkers';
 import { expect, test } from 'vitest';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { NodeDidNotStart } from '../../cluster/starting.ts';
-import { type Findings, judge } from '../verdict/judge.ts';
+import type { Findings } from '../verdict/findings.ts';
+import { judge } from '../verdict/judge.ts';
 import { Supervisor } from './supervisor.ts';
 
 const n1 = { name: 'n1', index: 0 };

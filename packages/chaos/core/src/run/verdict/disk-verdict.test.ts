@@ -3,7 +3,8 @@ import { expect, test } from 'vitest';
 import { NodeDidNotStart } from '../../cluster/starting.ts';
 import { diskEvents } from '../../cluster/volumes.ts';
 import { recordHistory } from '../../history/record.ts';
-import { type Findings, judge } from './judge.ts';
+import type { Findings } from './findings.ts';
+import { judge } from './judge.ts';
 
 type Event = readonly [f: string, value: Readonly<Record<string, Json>>];
 

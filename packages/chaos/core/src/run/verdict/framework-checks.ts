@@ -11,7 +11,7 @@ import {
   SERVES_UNDER_HARM,
   STARTS_AGAIN,
   STAYS_UP,
-} from './judge.ts';
+} from './judge-checks.ts';
 
 /** The checks that the framework adds to every experiment. */
 export const frameworkChecks = (liveness: Liveness | null, hitsDependency = false): readonly Explanation[] => [

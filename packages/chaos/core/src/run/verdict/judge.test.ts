@@ -14,7 +14,8 @@ import { StoppedForSafety } from '../../safety/monitor.ts';
 import { Interrupted } from '../interrupted.ts';
 import { NotSteady } from '../stage.ts';
 import { acceptedIn } from './accepted.ts';
-import { type Findings, judge } from './judge.ts';
+import type { Findings } from './findings.ts';
+import { judge } from './judge.ts';
 
 const holds: Checker = { name: 'holds', check: () => pass() };
 const broken: Checker = { name: 'broken', check: () => fail('n1 and n2 disagree', [{ node: 'n1' }]) };

@@ -14,7 +14,7 @@ import { type OutputEnd, quoteOutput } from '../../cluster/output-end.ts';
 import { findingsOf } from '../../result/case.ts';
 import type { CheckResult } from '../../result/result.ts';
 import { type FatalError, fatalErrorIn, READ_LATE_NS } from './fatal-error.ts';
-import { RECOVERS } from './judge.ts';
+import { RECOVERS } from './judge-checks.ts';
 
 export type Logs = ReadonlyMap<string, readonly LogLine[]>;
 
