@@ -13,7 +13,7 @@ const MOST_SCRIPT_BYTES = 16_384;
 const MOST_WORDS = 500;
 /** A program that has Node.js packed into it is larger. */
 const PACKAGED_BYTES = 20 * 2 ** 20;
-/** These are as large where they are linked statically. */
+/** An interpreter that is linked statically is as large, and can load the adapter. */
 const interpreters = /^(?:node(?:js)?|python)[\d.-]*t?$/;
 const restrictingOptions = /^--(?:(?:experimental-)?permission|experimental-(?:policy|(?:default-)?config-file))$/;
 const restrictingPrograms =

@@ -1,11 +1,12 @@
 import type { CallTap, RunClock, TapReading } from '@qflow/core';
+import { until } from '@qflow/host';
 import type { Statement } from '../../../instruments/trace/statement.ts';
 import { Migrations } from './migrations.ts';
 import { StatementTable } from './statements.ts';
 import { Uncommitted } from './uncommitted.ts';
 
 const READ_EVERY_MS = 100;
-/** A connection that its client has closed stays live until the store has closed it too. That of a pool stays for good. */
+/** A connection that its client has closed stays live until the store has closed it too. A pool keeps its connections for good. */
 const CLOSING_MS = 500;
 
 /** Sorts the calls of a run by the times at which they have begun. No test waits for that, since the proxies keep the calls. */
@@ -16,7 +17,7 @@ export class CallLog {
   /** The number of durable calls, by the same lists. */
   readonly commits = new WeakMap<readonly Statement[], number>();
   readonly #migrations = new Migrations();
-  #leftForClosingMs = CLOSING_MS;
+  #hasWaitedForClosing = false;
   hasMissedTable = false;
   /** The proxies have dropped calls, since too many came between two readings. */
   hasGaps = false;
@@ -47,13 +48,12 @@ export class CallLog {
 
   /** Whether slow migrations have just ended, and no connection would notice a restart of the stores. */
   async mayCopyStores(): Promise<boolean> {
-    for (;;) {
-      const { connections } = await this.#read();
-      if (!this.#migrations.areWorthCopy) return false;
-      if (connections === 0 || this.#leftForClosingMs <= 0) return connections === 0;
-      this.#leftForClosingMs -= READ_EVERY_MS;
-      await this.#clock.sleep(READ_EVERY_MS);
-    }
+    const { connections } = await this.#read();
+    if (!this.#migrations.areWorthCopy) return false;
+    if (this.#hasWaitedForClosing) return connections === 0;
+    this.#hasWaitedForClosing = true;
+    const isUnused = async () => (await this.#read()).connections === 0;
+    return (await until(this.#clock, isUnused, { withinMs: CLOSING_MS })) && this.#migrations.areWorthCopy;
   }
 
   async #read(): Promise<TapReading> {
