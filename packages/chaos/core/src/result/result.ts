@@ -118,6 +118,9 @@ export const seriesPartSchema = z.strictObject({
   p99: z.array(z.number().nullable()),
 });
 
+/** An interval in milliseconds since the run's start. Where `isOver` is false, it lasted beyond `toMs`. */
+const intervalSchema = z.strictObject({ fromMs: z.number(), toMs: z.number(), isOver: z.boolean() });
+
 export const phaseSchema = z.strictObject({ phase: z.string(), startedAtMs: z.number(), endedAtMs: z.number() });
 
 /** Progress after the last heal, and whether there could have been any. Times in milliseconds; nodes by name. */
@@ -261,6 +264,10 @@ export const detailSchema = z.strictObject({
   patterns: z.array(patternSchema).optional(),
   /** What the charts of a report are drawn from. Absent when metrics were not collected. */
   series: z.array(seriesBucketSchema).optional(),
+  /** The outages that MTTR and MTBF count, at most one for each fault. Absent when metrics were not collected. */
+  outages: z.array(intervalSchema).optional(),
+  /** Each time from the removal of a fault until the system had recovered. The check of the recovery reports the longest. */
+  recoveries: z.array(intervalSchema).optional(),
   /** The series by node and by operation, where there are several. */
   seriesParts: z.array(seriesPartSchema).optional(),
   /**
