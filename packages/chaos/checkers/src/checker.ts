@@ -39,6 +39,8 @@ export interface Checker {
   readonly promise?: 'consistency' | 'failover';
   /** The same check with bounds that allow for a slower system, and the system's promises in place of options left out. */
   relaxedTo?(terms: {
+    /** The time in which the system surely notices a silent peer. */
+    readonly reactionMs?: number | undefined;
     readonly failoverMs?: number | undefined;
     readonly withinMs?: number | undefined;
     readonly consistency?: 'linearizable' | 'eventual' | undefined;

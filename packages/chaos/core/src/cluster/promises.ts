@@ -28,6 +28,8 @@ export interface Terms {
   readonly isStartTimeoutDefault?: boolean | undefined;
   /** Longest restart, as the trial's cluster has derived it. */
   readonly restartsWithinMs?: number | undefined;
+  /** The time of a failover, as the run has measured it. */
+  readonly measuredFailoverMs?: number | undefined;
   /** Longest time for which an orchestrator may delay a restart. It does not count against the system. */
   readonly restartDelayMs?: number | undefined;
   /** Timeout of one request. */

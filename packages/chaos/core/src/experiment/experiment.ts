@@ -63,6 +63,9 @@ export interface Experiment {
     readonly isAlone?: true;
   };
 
+  /** Its question is about so many faults at once, so it is not thinned out to fit a blast radius. */
+  readonly needsEveryVictim?: true;
+
   /** Before any harm: the least share of due operations that succeed. Default 0.95. */
   readonly steadyState?: { readonly successShare: number };
   readonly baselineMs: number;
@@ -116,7 +119,7 @@ export interface Experiment {
   readonly safetyOnly?: string;
 
   /** The terms of the target that it was fitted to. */
-  readonly terms?: Pick<Terms, 'promises' | 'startsWithinMs'>;
+  readonly terms?: Pick<Terms, 'promises' | 'startsWithinMs' | 'measuredFailoverMs'>;
 
   /** What it was configured with, where that was not its own. */
   readonly configuration?: RunConfiguration;

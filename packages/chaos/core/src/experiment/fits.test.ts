@@ -65,7 +65,7 @@ test.each<[string, Partial<ExperimentDefinition>]>([
   ['any, where none is said to answer it', { answeredBy: undefined as never }],
 ])('a question is not asked without the evidence of %s', (_, changes) => {
   expect(misfit(defined(changes), environment, etcd)).toBe(
-    'Its question is answered by the check "agreement", and nodes of target "etcd" do not report "finalized".',
+    'Its question is answered by the check "agreement", and nodes of target "etcd" do not report "finalized". It runs on a target that reports this event.',
   );
 });
 
@@ -87,7 +87,9 @@ test('harm comes at its time where nobody tells of its moment, if the question a
   ).toMatchObject({
     timeline: [{ starts: { atMs: 500 } }],
   });
-  expect(misfit(defined(moment()), environment, etcd)).toBe(`The timeline waits for a moment, and ${why}.`);
+  expect(misfit(defined(moment()), environment, etcd)).toContain(
+    `Its faults must come at exact steps, and ${why}. It runs on`,
+  );
 });
 
 test('harm that a target cannot suffer is left out where the question can do without it', () => {

@@ -10,7 +10,7 @@ import { withOpenQuestion } from './needs.ts';
 import { Obstacle } from './obstacle.ts';
 import { type Offer, type Place, whyNotOffered } from './offer.ts';
 import { withinRadius } from './radius.ts';
-import { apart, whyNotAmong } from './resize.ts';
+import { apart, fittingAmong, whyNotAmong } from './resize.ts';
 import { withTerms } from './terms.ts';
 import { startOf, type TimelineEntry } from './timeline.ts';
 
@@ -100,6 +100,9 @@ function withServices(experiment: Experiment, place: Place, services: readonly S
 const toleranceIn = ({ target }: Place, size: number): number | null =>
   toleranceOf({ tolerance: (nodes) => target.tolerance?.(nodes) ?? Number.NaN }, size);
 
+const FOR_STEPS =
+  'It runs on a target that reports those steps and can stop at them. In an experiment of your own, a fault can wait for a log line instead.';
+
 /** Where nobody tells of a moment, the harm that was to come at it comes at its time, if it may. */
 function withMoments(experiment: Experiment, { environment, target }: Place): Experiment | Obstacle {
   const isArmed = [environment.offers, target.offers].every((offers) => offers?.includes('trace.arm') !== false);
@@ -109,7 +112,7 @@ function withMoments(experiment: Experiment, { environment, target }: Place): Ex
     const event = 'when' in entry.starts ? entry.starts.when.event : null;
     const unknown = event === null || event === anyEvent || event === rareEvent ? null : whyUnknown(event, target);
     if (unknown !== null && entry.orAtOnce !== true)
-      return ofTarget(`The timeline waits for a moment, and ${unknown}.`);
+      return ofTarget(`Its faults must come at exact steps, and ${unknown}. ${FOR_STEPS}`);
     const why = unknown ?? (event === null || isArmed ? null : 'nodes cannot be told to stop there');
     if (why === null || entry.orAtOnce !== true) {
       timeline.push(entry);
@@ -135,7 +138,7 @@ function withHarm(experiment: Experiment, place: Place, size: number): Experimen
 
   const leftOut: LeftOut[] = [];
   const timeline: TimelineEntry[] = [];
-  for (const entry of experiment.timeline) {
+  for (const entry of experiment.timeline.map((written) => fittingAmong(topology, written))) {
     const isAsWritten = size === written && services === undefined && !dependsOnTarget(entry.fault.nodes);
     const strange = isAsWritten && entry.ifPossible !== true ? null : whyNotAmong(topology, entry);
     if (strange !== null && entry.ifPossible !== true) {
@@ -182,7 +185,8 @@ function withEvidence(experiment: Experiment, { target }: Place): Experiment | O
   });
   const unanswered = blind.find(({ what }) => answeredBy?.includes(what) !== false);
   if (unanswered !== undefined) {
-    return ofTarget(`Its question is answered by the check "${unanswered.what}", and ${unanswered.why}.`);
+    const remedy = 'It runs on a target that reports this event.';
+    return ofTarget(`Its question is answered by the check "${unanswered.what}", and ${unanswered.why}. ${remedy}`);
   }
   const names = blind.map(({ what }) => what);
   return without(blind, { ...experiment, checks: checks.filter(({ name }) => !names.includes(name)) });

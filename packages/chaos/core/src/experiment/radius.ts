@@ -15,7 +15,7 @@ export function withinRadius(experiment: Experiment, radius: number, tolerance: 
   const { nodes } = experiment.cluster;
   const most = allowedNodes(radius, nodes);
   if (mostVictims(experiment, tolerance) <= most) return experiment;
-  if (most === 0) return null;
+  if (most === 0 || experiment.needsEveryVictim === true) return null;
 
   const lost = new Set<string>();
   const kept = experiment.timeline.flatMap((written) => {

@@ -34,6 +34,12 @@ export function whyNotAmong(topology: Topology, { fault }: TimelineEntry): strin
   }
 }
 
+/** The entry with its other fault, where only that one has a meaning among these nodes. */
+export function fittingAmong(topology: Topology, entry: TimelineEntry): TimelineEntry {
+  if (entry.otherwise === undefined || whyNotAmong(topology, entry) === null) return entry;
+  return { ...entry, fault: entry.otherwise };
+}
+
 const isTooMany = (selection: NodeSelection): boolean =>
   typeof selection === 'object' && 'count' in selection && selection.count === 'too-many';
 

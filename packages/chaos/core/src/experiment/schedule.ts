@@ -7,6 +7,7 @@ import type { ChaosTestConfig } from '../settings/settings.ts';
 import { cutOff } from './cut-off-nodes.ts';
 import type { Experiment } from './experiment.ts';
 import { inOrder } from './order.ts';
+import { fillsDuration } from './rounds.ts';
 import { longestHoldMs } from './terms.ts';
 import { startOf, type TimelineEntry } from './timeline.ts';
 
@@ -34,15 +35,6 @@ export interface Schedule {
   readonly isControlRun: boolean;
 }
 
-/** Whether a run is long enough to repeat its timeline. Stretched that far, outages would outlast the stop conditions. */
-export function hasRounds(
-  { harmMs, configuration }: Experiment,
-  { duration = 0 }: Pick<ChaosTestConfig, 'duration'>,
-): boolean {
-  if (configuration !== undefined) return configuration.hasRounds === true && duration > harmMs;
-  return duration >= 2 * harmMs;
-}
-
 /**
  * What a run will do, from the experiment, the settings and the seed alone.
  * The first opportunity of each entry is always used; repetitions with probability `failureRate`; none at rate 0.
@@ -50,7 +42,7 @@ export function hasRounds(
  * unless the run has rounds: then this is the schedule of one round.
  */
 export function scheduleOf(experiment: Experiment, settings: ChaosTestConfig, random: Pick<Random, 'unit'>): Schedule {
-  const harmMs = hasRounds(experiment, settings) ? experiment.harmMs : (settings.duration ?? experiment.harmMs);
+  const harmMs = fillsDuration(experiment, settings) ? experiment.harmMs : (settings.duration ?? experiment.harmMs);
   const holdMs = longestHoldMs(experiment.terms ?? {});
   const stretch = harmMs / experiment.harmMs;
   const isControlRun = settings.failureRate === 0;
@@ -64,13 +56,23 @@ export function scheduleOf(experiment: Experiment, settings: ChaosTestConfig, ra
         entry,
         atMs: (startOf(entry) + everyMs * repetition) * stretch,
         lastsMs: entry.lastsMs === undefined ? null : entry.lastsMs * stretch,
-        holdMs: entry.lastsMs === undefined ? holdMs * timeline.length : entry.awaitsFailover === true ? holdMs : 0,
+        holdMs: holdMs * timeline.filter((other) => mayHoldUp(other, entry)).length,
         leftOut: isControlRun ? 'control run: failureRate is 0' : used ? null : 'failureRate left this repetition out',
       };
     });
   });
   return { harmMs, opportunities, isOneByOne: experiment.order === 'drawn', isControlRun };
 }
+
+/** Whether the timeline may stand still for one entry while the fault of another, or its own, is in force. */
+function mayHoldUp(entry: TimelineEntry, lasting: TimelineEntry): boolean {
+  if (lasting.lastsMs === undefined) return true;
+  if (entry === lasting) return entry.awaitsFailover === true || entry.outlastsFailover === true;
+  return startOf(entry) >= startOf(lasting) && startOf(entry) < startOf(lasting) + lasting.lastsMs;
+}
+
+/** The planned end of a fault, less a microsecond: rounding must not let it overlap with one that begins then. */
+export const plannedEndMs = ({ atMs, lastsMs }: Opportunity): number => atMs + (lastsMs ?? Infinity) - 0.001;
 
 /** Faults that have a range are as hard as the settings say; the others are done or not. */
 const asHardAs = (entry: TimelineEntry, intensity: number): TimelineEntry =>

@@ -23,6 +23,15 @@ export function rateOf({ ratePerSecond, isRateStated }: Workload, target: Terms)
 
 export const failoverWaitMs = ({ failoverMs }: Promises): number => failoverMs ?? DEFAULT_FAILOVER_WAIT_MS;
 
+/** Election timeouts are random, commonly up to twice their least value. */
+const FAILOVERS_PER_REACTION = 2;
+
+/** The time in which the system surely reacts to a fault. It follows from its failover as measured, or else as promised, and is 0 without either. */
+export const reactionMs = ({ promises = {}, measuredFailoverMs }: Terms): number =>
+  measuredFailoverMs === undefined
+    ? (promises.failoverMs ?? 0)
+    : Math.min(FAILOVERS_PER_REACTION * measuredFailoverMs, failoverWaitMs(promises));
+
 /** Longest time for which one fault can hold up the timeline: its failover, a restart, and the return of service. */
 export const longestHoldMs = ({ promises, startsWithinMs = 0 }: Terms): number =>
   startsWithinMs +
@@ -61,7 +70,11 @@ export function withTerms(experiment: Experiment, target: Terms, windowMs: numbe
 
   const startsWithinMs = target.restartsWithinMs ?? target.startsWithinMs;
   const delayedMs = target.restartDelayMs === undefined ? undefined : (startsWithinMs ?? 0) + target.restartDelayMs;
-  const terms = { promises, startsWithinMs: delayedMs ?? startsWithinMs };
+  const terms = {
+    promises,
+    startsWithinMs: delayedMs ?? startsWithinMs,
+    measuredFailoverMs: target.measuredFailoverMs,
+  };
   const { recovery, checks, stopConditions } = experiment;
   const adapted: Experiment = {
     ...loaded,
@@ -69,7 +82,10 @@ export function withTerms(experiment: Experiment, target: Terms, windowMs: numbe
     // An election may still be under way when the last fault ends.
     recovery: { withinMs: promises?.withinMs ?? recovery.withinMs + (promises?.failoverMs ?? 0) },
     checks: checks.map((check) =>
-      hinted(withContention(check.relaxedTo?.({ ...promises, loadShare }) ?? check), promises),
+      hinted(
+        withContention(check.relaxedTo?.({ ...promises, loadShare, reactionMs: reactionMs(terms) }) ?? check),
+        promises,
+      ),
     ),
     stopConditions: stopConditions ?? defaultStopConditions.map((one) => relaxed(one, experiment, terms, windowMs)),
   };
@@ -102,7 +118,8 @@ function relaxed(condition: StopCondition, { timeline }: Experiment, terms: Term
   if (condition.stop === 'availability-below') {
     const { promises, startsWithinMs = 0 } = terms;
     const outageMs = promises === undefined ? 0 : Math.max(failoverWaitMs(promises), promises.withinMs ?? 0);
-    return { ...condition, forMs: condition.forMs + outageMs + startsWithinMs };
+    const heldMs = timeline.some(({ outlastsFailover }) => outlastsFailover) ? reactionMs(terms) : 0;
+    return { ...condition, forMs: condition.forMs + heldMs + outageMs + startsWithinMs };
   }
   if (condition.stop !== 'deadline') return condition;
   const faults = timeline.reduce((sum, { repeats }) => sum + 1 + (repeats?.times ?? 0), 0);

@@ -30,6 +30,8 @@ export interface TimelineEntry {
   readonly lastsMs?: number;
   /** On a target with promises, `lastsMs` and the rest of the timeline wait until other nodes have taken over. */
   readonly awaitsFailover?: true;
+  /** The fault is meant to provoke a reaction. On a target with promises it lasts at least twice as long as a failover takes there. */
+  readonly outlastsFailover?: true;
   /**
    * Injected and removed while no client sends anything. Earlier faults under load are removed first. The load resumes at the next
    * entry that is not quiet, or at the end of the timeline.
@@ -41,11 +43,13 @@ export interface TimelineEntry {
   readonly repeats?: { readonly everyMs: number; readonly times: number };
   /** Left out, and said to be, where it cannot be done to the target; else the experiment cannot be run there. */
   readonly ifPossible?: true;
+  /** Takes the place of a fault that does not fit the size or the quorum of the cluster. */
+  readonly otherwise?: Fault;
   /** It only widens the window for another fault, so its verification decides nothing. */
   readonly isAuxiliary?: true;
   /** Checks that judge this harm alone, by name: they are left out with it. */
   readonly judgedBy?: readonly string[];
-  /** Comes at `afterMs` where the target does not tell of its moment; else the experiment cannot be run there. */
+  /** Comes at `afterMs` where the target does not tell of its moment. Only for a question that is not about that moment. */
   readonly orAtOnce?: true;
 }
 
@@ -55,10 +59,12 @@ type EntryOptions = Pick<
   | 'onLog'
   | 'lastsMs'
   | 'awaitsFailover'
+  | 'outlastsFailover'
   | 'quiet'
   | 'whenReady'
   | 'repeats'
   | 'ifPossible'
+  | 'otherwise'
   | 'isAuxiliary'
   | 'judgedBy'
 >;

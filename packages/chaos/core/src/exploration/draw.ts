@@ -4,7 +4,7 @@ import type { Capability } from '../cluster/harms/table.ts';
 import type { EntryData, RunConfiguration } from '../experiment/configuration.ts';
 import type { Experiment } from '../experiment/experiment.ts';
 import { inOrder } from '../experiment/order.ts';
-import { hasRounds } from '../experiment/schedule.ts';
+import { hasRounds } from '../experiment/rounds.ts';
 import type { ChaosTestConfig } from '../settings/settings.ts';
 import { harmsNoMoreThanAllowed } from './allowed.ts';
 import { configured, plainConfiguration, startMsOf } from './configured.ts';

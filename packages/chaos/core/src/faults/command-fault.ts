@@ -43,6 +43,8 @@ type Injected = Commands & { readonly started: StartedProgram };
 
 const POLL_MS = 100;
 
+const namesPid = (text: string): boolean => text.includes('{pid}');
+
 /** Makes a fault of any tool. Its data holds no command, so results show no argument. @throws Misuse */
 export function commandFault(options: CommandFaultOptions): Fault {
   const { name, nodes, inject, verify, undo, timeoutMs = DEFAULT_COMMAND_TIMEOUT_MS } = options;
@@ -61,6 +63,7 @@ export function commandFault(options: CommandFaultOptions): Fault {
     data: { kind: name, nodes },
     needs: [],
     safe: options.safe === true,
+    needsNoProcess: ![inject, verify, undo, Object.values(options.environment ?? {})].flat().some(namesPid),
     nodes,
     timeoutMs,
     commands: {
@@ -126,7 +129,7 @@ function commandsFor(options: CommandFaultOptions, cluster: Cluster, node: Clust
     directory,
     environment: Object.fromEntries(Object.entries(environment).map(([key, value]) => [key, fill(value)])),
   });
-  const namesPid = [undo, Object.values(environment)].flat().some((text) => text.includes('{pid}'));
+  const undoesByPid = [undo, Object.values(environment)].flat().some(namesPid);
   return {
     inject: program(inject),
     undo: {
@@ -136,7 +139,7 @@ function commandsFor(options: CommandFaultOptions, cluster: Cluster, node: Clust
       run: undo === 'SIGTERM' ? undefined : program(undo),
       verify: program(verify),
       timeoutMs,
-      process: namesPid ? cluster.processes?.identityOf(node) : undefined,
+      process: undoesByPid ? cluster.processes?.identityOf(node) : undefined,
     },
   };
 }

@@ -39,6 +39,7 @@ export function corruptFiles(options: Omit<z.input<typeof corruptFilesSchema>, '
     name: kind,
     wording: { nodes: 'killed and given corrupted files' },
     data,
+    needsNoProcess: true,
     nodes,
     describe: () =>
       `kill ${describeSelection(nodes)} and ${data.how === 'flip' ? 'flip a bit in' : 'tear the end of'} ${files}`,

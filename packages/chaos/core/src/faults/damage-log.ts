@@ -35,6 +35,8 @@ export function damageLog({ nodes, how, log }: OptionsOf<typeof damageLogSchema>
       'processes.restart',
       ...(how === 'tear' ? ['disks.tear' as const] : (['disks.flip', 'disks.wipe'] as const)),
     ],
+    // The proof of a flipped bit starts the node.
+    needsNoProcess: how === 'tear',
     nodes,
     describe: () =>
       how === 'tear'

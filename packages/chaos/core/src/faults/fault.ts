@@ -28,6 +28,8 @@ export interface Fault {
   readonly rolls?: true;
   /** Its injection starts the victims again, so the time of its removal is not that of a restart. */
   readonly restartsItself?: true;
+  /** It acts on the disk of a node or outside it, so it can come while another fault keeps the node down. */
+  readonly needsNoProcess?: boolean;
   /** Added to the time that `inject` and `prove` may each take. */
   readonly timeoutMs?: number;
   /** Its command lines, for a dry run. They may hold secrets, and are in no result. */

@@ -31,6 +31,7 @@ export function powerFailure(options: Omit<z.input<typeof powerFailureSchema>, '
     name: data.kind,
     wording: { nodes: 'cut off from power' },
     data,
+    needsNoProcess: on === undefined,
     nodes,
     describe: () => `cut the power of ${describeSelection(nodes)}${call === undefined ? '' : ` ${when} ${call}`}`,
 

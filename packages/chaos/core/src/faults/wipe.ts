@@ -13,6 +13,7 @@ export function wipe({ nodes }: FaultOptions): Fault {
     wording: { nodes: 'killed and emptied' },
     data: { kind: 'wipe', nodes },
     needs: ['processes.kill', 'processes.restart', 'disks.wipe'],
+    needsNoProcess: true,
     nodes,
     describe: () => `kill ${describeSelection(nodes)} and empty their disks`,
 

@@ -20,20 +20,23 @@ export const availability: Metric = {
 export const timeAvailability: Metric = {
   name: 'timeAvailability',
   unit: 'share',
-  definition: 'Time without outage ÷ time, from the start of the fault phase to the end of the load.',
+  definition: 'Time without an outage ÷ time, from the start of the fault phase to the last request of the load.',
   measure(run) {
-    const observed = observedSpan(run.phases);
+    const observed = observedSpan(run);
     const found = outages(run);
     if (observed === undefined || observed.toMs <= observed.fromMs || found === null) return nothing(NO_TELLING);
-    const downMs = found.reduce((sum, { fromMs, toMs }) => sum + (toMs - fromMs), 0);
+    const downMs = found.reduce(
+      (sum, { fromMs, toMs }) => sum + Math.max(0, Math.min(toMs, observed.toMs) - fromMs),
+      0,
+    );
     const share = 1 - downMs / (observed.toMs - observed.fromMs);
     return { value: Math.max(0, share), n: found.length, interval: null };
   },
 };
 
 /** Scheduled operations due from the start of the harm to the end of the load. */
-export function operationsUnderHarm({ operations, phases }: Measured): Measured['operations'] {
-  const observed = observedSpan(phases);
+export function operationsUnderHarm(run: Measured): Measured['operations'] {
+  const observed = observedSpan(run);
   if (observed === undefined) return [];
-  return operations.filter(({ dueMs }) => dueMs >= observed.fromMs && dueMs < observed.toMs);
+  return run.operations.filter(({ dueMs }) => dueMs >= observed.fromMs && dueMs < observed.toMs);
 }

@@ -7,11 +7,11 @@ import { NO_TELLING, outages } from './outages.ts';
 
 const underFaults = {
   unit: 'ms',
-  definition: 'Total time of outages while a fault was in force: from its injection until its removal began.',
+  definition: 'Total time of all outages while a fault was in force: from its injection until its removal began.',
 };
 const added = {
   unit: 'ms',
-  definition: 'Total time of outages while no fault was in force, such as for restarts, reconnects and backlogs.',
+  definition: 'Total time of all outages while no fault was in force, such as for restarts, reconnects and backlogs.',
 };
 
 /** Splits the time of all outages. The schedule of the faults bounds the first part, and the system decides the second. */

@@ -37,8 +37,23 @@ export interface Span {
   readonly toMs: number;
 }
 
+/** A span that may have lasted beyond what was seen of it. */
+export interface Interval extends Span {
+  readonly isOver: boolean;
+}
+
+/** The times that a run has taken beside its history. */
+export interface Timings {
+  /** Each fault, from its injection until its removal was complete. */
+  readonly faults: readonly Interval[];
+  /** From each removal after which no fault was in force, until the system had recovered. */
+  readonly recoveries: readonly Interval[];
+  /** Times without a fault in which a node served nothing. */
+  readonly nodeOutages: readonly Interval[];
+}
+
 /** A history as the metrics read it: once, in milliseconds since the run's start. */
-export interface Measured {
+export interface Measured extends Timings {
   readonly operations: readonly ScheduledOperation[];
   readonly phases: ReadonlyMap<string, Span>;
   /** Proved harm, in order of its beginning. */
@@ -49,10 +64,11 @@ export interface Measured {
   readonly endMs: number;
 }
 
-export function measured(history: History, startNs: number): Measured {
+export function measured(history: History, startNs: number, timings: Timings): Measured {
   const atMs = (time: number): number => (time - startNs) / 1e6;
   const last = history.events.reduce((latest, { time }) => Math.max(latest, time), startNs);
   return {
+    ...timings,
     operations: scheduled(history, atMs),
     phases: phaseSpans(history, atMs),
     harms: provedHarms(history, atMs),

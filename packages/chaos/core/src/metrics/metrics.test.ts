@@ -10,6 +10,8 @@ import { meanOf, meanTimeOf, quantileOf, shareOf, studentT } from './statistics.
 
 const EVERY_MS = 20;
 
+const over = (fromMs: number, toMs: number) => ({ fromMs, toMs, isOver: true });
+
 /** Fifty operations a second over a baseline of 1 s and a harm of 4 s; `latencyMs` says how long each takes, or null. */
 function run(latencyMs: (dueMs: number) => number | null, more: Partial<Measured> = {}): Measured {
   const operations = Array.from({ length: 250 }, (_, place): ScheduledOperation => {
@@ -27,6 +29,9 @@ function run(latencyMs: (dueMs: number) => number | null, more: Partial<Measured
     ]),
     harms: [{ f: 'crash', nodes: ['n1'], atMs: 2_000 }],
     healedAtMs: [4_000],
+    faults: [over(2_000, 4_000)],
+    recoveries: [],
+    nodeOutages: [],
     nodeEvents: [],
     endMs: 5_000,
     ...more,
@@ -40,21 +45,21 @@ test('without a failure there is no outage: MTTR and MTBF are null, each with it
   const quiet = run(() => 5);
 
   expect(outages(quiet)).toEqual([]);
-  expect(measure('mttr', quiet)).toMatchObject({ value: null, n: 0, reason: 'there was no outage' });
+  expect(measure('mttr', quiet)).toMatchObject({ value: null, n: 0, reason: 'no fault caused an outage' });
   expect(measure('mtbf', quiet)).toMatchObject({ value: null, reason: 'no outage in 4000 ms: longer than that' });
   expect(measure('availability', quiet)).toMatchObject({ value: 1, n: 200 });
 });
 
-test('an outage lasts from the first operation without success to the last', () => {
+test('an outage lasts from the first operation without success to the next success', () => {
   const isDown = between(2_000, 3_000);
   const broken = run((dueMs) => (isDown(dueMs) ? null : 5));
 
-  expect(outages(broken)).toEqual([{ fromMs: 2_000, toMs: 2_980, isOver: true }]);
-  expect(measure('mttr', broken)).toMatchObject({ value: 980, n: 1, unit: 'ms' });
-  expect(measure('harmToRecovery', broken)).toMatchObject({ value: 980 });
-  expect(measure('mtbf', broken)).toMatchObject({ value: 3_020, n: 1 });
+  expect(outages(broken)).toEqual([{ fromMs: 2_000, toMs: 3_005, isOver: true }]);
+  expect(measure('mttr', broken)).toMatchObject({ value: 1_005, n: 1, unit: 'ms' });
+  expect(measure('harmToRecovery', broken)).toMatchObject({ value: 1_005 });
+  expect(measure('mtbf', broken)).toMatchObject({ value: 2_995, n: 1 });
   expect(measure('availability', broken)).toMatchObject({ value: 150 / 200 });
-  expect(measure('timeAvailability', broken)?.value).toBeCloseTo(1 - 980 / 4_000);
+  expect(measure('timeAvailability', broken)?.value).toBeCloseTo(1 - 1_005 / 4_000);
 });
 
 test('a stall is an outage though everything is answered in the end: an answer too late is no success', () => {
@@ -67,25 +72,25 @@ test('a stall is an outage though everything is answered in the end: an answer t
 test('where nothing was served before the harm nobody can tell an outage, and no figure says that there was none', () => {
   const dead = run(() => null);
 
-  for (const name of ['mttr', 'harmToRecovery', 'healToRecovery', 'mtbf', 'timeAvailability']) {
+  for (const name of ['mttr', 'harmToRecovery', 'mtbf', 'timeAvailability']) {
     expect(measure(name, dead)).toMatchObject({ value: null, reason: expect.stringContaining('to compare with') });
   }
   expect(measure('availability', dead)).toMatchObject({ value: 0, n: 200 });
 });
 
 test('a system that never came back has no time to repair, but one that is longer than what was seen', () => {
-  const lost = run((dueMs) => (between(2_000, 2_500)(dueMs) || dueMs >= 4_000 ? null : 5));
+  const faults = [over(2_000, 2_400), over(4_000, 4_400)];
+  const lost = run((dueMs) => (between(2_000, 2_500)(dueMs) || dueMs >= 4_000 ? null : 5), { faults });
 
   expect(outages(lost)?.map(({ isOver }) => isOver)).toEqual([true, false]);
-  // 480 ms, and at least 1000 ms.
+  // 505 ms, and at least 1000 ms.
   expect(measure('mttr', lost)).toMatchObject({
     value: null,
     n: 2,
     interval: null,
-    atLeast: 740,
-    reason: 'longer than 740 ms: 1 of 2 outages had not ended with the load',
+    atLeast: 752.5,
+    reason: 'longer than 753 ms: 1 of 2 outages had not ended with the load',
   });
-  expect(measure('healToRecovery', lost)).toMatchObject({ value: null, atLeast: 1_000 });
   const dead = run((dueMs) => (dueMs >= 2_000 ? null : 5));
   expect(measure('timeToFirstSuccess', dead)).toMatchObject({ value: null, n: 1, atLeast: 3_000 });
 });
@@ -95,12 +100,53 @@ test('a single failure is no outage, the last one neither', () => {
   expect(outages(run((dueMs) => (dueMs === 4_980 ? null : 5)))).toEqual([]);
 });
 
-test('time from the healing counts only for outages that outlast it', () => {
-  const beyond = run((dueMs) => (between(3_500, 4_500)(dueMs) ? null : 5));
-  const before = run((dueMs) => (between(2_000, 3_000)(dueMs) ? null : 5));
+test('an outage does not end with the load, however long the recovery goes on after that', () => {
+  const dead = run((dueMs) => (dueMs >= 2_000 ? null : 5));
+  const phases = new Map([...dead.phases, ['recovery', { fromMs: 5_000, toMs: 90_000 }]]);
 
-  expect(measure('healToRecovery', beyond)).toMatchObject({ value: 480, n: 1 });
-  expect(measure('healToRecovery', before)).toMatchObject({ value: null });
+  expect(measure('mttr', { ...dead, phases })).toMatchObject({ value: null, atLeast: 3_000 });
+});
+
+describe('an outage of a second, and two blips after it', () => {
+  const isDown = (dueMs: number) =>
+    [between(1_000, 2_000), between(3_000, 3_100), between(4_000, 4_100)].some((is) => is(dueMs));
+  const under = (...faults: Measured['faults']) => run((dueMs) => (isDown(dueMs) ? null : 5), { faults });
+
+  test('are one outage of their fault, for MTTR and MTBF alike', () => {
+    const measured = under(over(1_000, 1_500));
+
+    expect(outages(measured)).toHaveLength(3);
+    expect(measure('mttr', measured)).toMatchObject({ value: 1_005, n: 1 });
+    expect(measure('mtbf', measured)).toMatchObject({ value: 2_995, n: 1 });
+    expect(measure('longestOutage', measured)).toMatchObject({ value: 1_005 });
+  });
+
+  test('count once where their faults overlap, and for each fault otherwise', () => {
+    expect(measure('mttr', under(over(1_000, 3_100), over(3_000, 4_100)))).toMatchObject({ value: 1_005, n: 1 });
+    expect(measure('mttr', under(over(1_000, 2_000), over(3_000, 4_100)))).toMatchObject({ value: 555, n: 2 });
+  });
+
+  test('are not averaged with a fault that caused none', () => {
+    expect(measure('mttr', under(over(1_000, 1_500), over(4_600, 4_700)))).toMatchObject({ value: 1_005, n: 1 });
+  });
+});
+
+test('a node that serves nothing after a fault is an outage, although few requests meet it', () => {
+  const hanging = run(() => 5, { nodeOutages: [over(4_000, 4_900)] });
+
+  expect(measure('mttr', hanging)).toMatchObject({ value: 900, n: 1 });
+});
+
+test('the time from the healing is the longest recovery that the run has timed', () => {
+  const timed = (...recoveries: Measured['recoveries']) =>
+    measure(
+      'healToRecovery',
+      run(() => 5, { recoveries }),
+    );
+
+  expect(timed(over(2_000, 2_800), over(4_000, 4_100))).toMatchObject({ value: 800, n: 2 });
+  expect(timed({ ...over(4_000, 5_000), isOver: false })).toMatchObject({ value: null, atLeast: 1_000 });
+  expect(timed()).toMatchObject({ value: null, n: 0 });
 });
 
 test('time to detect counts the first sign of a node that was not harmed', () => {
@@ -275,14 +321,14 @@ test('under a light load, each failed request stands for the time until the next
   };
 
   expect(outages(light((dueMs) => dueMs === 1_500 || dueMs === 2_000))).toEqual([
-    { fromMs: 1_500, toMs: 2_500, isOver: true },
+    { fromMs: 1_500, toMs: 2_505, isOver: true },
   ]);
   expect(
     measure(
       'mttr',
       light((dueMs) => dueMs === 2_000),
     ),
-  ).toMatchObject({ value: 500, n: 1 });
+  ).toMatchObject({ value: 505, n: 1 });
 });
 
 test('failing writes are an outage, although they were slow before the faults too', () => {
@@ -308,7 +354,7 @@ test('downtime is split where the removal of a fault begins, and overlapping fau
 
   expect(downtimeMetrics(downUntil(3_000), faults)).toMatchObject({
     downtimeUnderFaults: { value: 300 },
-    downtimeAdded: { value: 680 },
+    downtimeAdded: { value: 705 },
   });
   expect(downtimeMetrics(downUntil(5_000), faults).downtimeAdded).toMatchObject({ value: null, atLeast: 2_700 });
 });

@@ -1,15 +1,16 @@
 import type { Span } from './measured.ts';
 import { longerThan, type Measurement, type Metric, nothing } from './metric.ts';
-import { NO_TELLING, observedSpan, outages } from './outages.ts';
+import { NO_TELLING, observedSpan, outagesOfFaults } from './outages.ts';
 
 /** Up-time per outage. It says how the system fares under this schedule of harm, not how often it would fail by itself. */
 export const mtbf: Metric = {
   name: 'mtbf',
   unit: 'ms',
-  definition: 'Up-time ÷ outages under this fault schedule; without an outage, longer than the time observed.',
+  definition:
+    'Time outside the outages of MTTR ÷ their number, or longer than the time observed without one. It depends on how often faults were injected, and predicts nothing about normal operation.',
   measure(run) {
-    const observed = observedSpan(run.phases);
-    const found = outages(run);
+    const observed = observedSpan(run);
+    const found = outagesOfFaults(run);
     if (observed === undefined || found === null) return nothing(NO_TELLING);
     return betweenFailures(observed.toMs - observed.fromMs, found);
   },

@@ -1,18 +1,18 @@
-import type { Measured } from './measured.ts';
+import { sumBy } from 'es-toolkit/math';
+import type { Interval } from './measured.ts';
 import { longerThan, type Measurement, type Metric, nothing } from './metric.ts';
-import { NO_TELLING, type Outage, outages } from './outages.ts';
+import { lengthOf, NO_TELLING, type Outage, outages, outagesOfFaults } from './outages.ts';
 import { meanTimeOf } from './statistics.ts';
 
-const NONE = 'there was no outage';
+const NONE = 'no fault caused an outage';
 
-/** Mean length of the outages of a run. */
 export const mttr: Metric = {
   name: 'mttr',
   unit: 'ms',
   definition:
-    'Mean length of an outage: an interval in which windowed open-loop success, an answer within 10 × the median of the baseline, is under 0.9 × the baseline. Longer than what was seen where the system did not come back.',
+    'Mean time to recover from a fault, over the faults that caused an outage. Each fault counts with its longest outage, and overlapping faults count as one.',
   measure(run) {
-    const found = outages(run);
+    const found = outagesOfFaults(run);
     return found === null ? nothing(NO_TELLING) : repairOf(found);
   },
 };
@@ -20,62 +20,50 @@ export const mttr: Metric = {
 export const longestOutage: Metric = {
   name: 'longestOutage',
   unit: 'ms',
-  definition: 'Length of the longest outage; 0 without one.',
+  definition:
+    'Length of the longest outage, 0 without one. In an outage, responses within 10 × the median of the baseline fall under 0.9 × their share in it, until a request succeeds.',
   measure(run) {
     // An objective holds in the ramp of a production run too.
     const phases = new Map([...run.phases].filter(([phase]) => phase !== 'harm' || !run.phases.has('ramp')));
     const found = outages({ ...run, phases });
-    if (found === null) return nothing(NO_TELLING);
-    const value = found.reduce((longest, { fromMs, toMs }) => Math.max(longest, toMs - fromMs), 0);
-    if (found.every(({ isOver }) => isOver)) return { value, n: found.length, interval: null };
-    return longerThan(value, 'an outage had not ended with the load', found.length);
-  },
-};
-
-/** Of one run or of several together. */
-export function repairOf(found: readonly Outage[]): Measurement {
-  const lengths = found.map(({ fromMs, toMs }) => toMs - fromMs);
-  return neverBack(found, lengths) ?? meanTimeOf(lengths, NONE);
-}
-
-export const harmToRecovery: Metric = {
-  name: 'harmToRecovery',
-  unit: 'ms',
-  definition: 'Mean time from the last fault before the end of an outage to that end.',
-  measure(run) {
-    const atMs = run.harms.map((harm) => harm.atMs);
-    return sinceLast(run, atMs, NONE);
+    return found === null ? nothing(NO_TELLING) : longestOf(found, 'an outage had not ended with the load');
   },
 };
 
 export const healToRecovery: Metric = {
   name: 'healToRecovery',
   unit: 'ms',
-  definition: 'Mean time from the last healing within an outage to the end of the outage.',
-  measure: (run) => sinceLast(run, run.healedAtMs, 'no outage lasted beyond a healing', true),
+  definition: 'Longest time from the removal of a fault until every node served steadily and had caught up.',
+  measure: ({ recoveries }) =>
+    recoveries.length === 0 ? nothing('no recovery was timed') : longestOf(recoveries, 'the system did not recover'),
 };
 
-/** From the last of these moments before the end of each outage to that end. */
-function sinceLast(run: Measured, moments: readonly number[], ifNone: string, isWithin = false): Measurement {
-  const all = outages(run);
-  if (all === null) return nothing(NO_TELLING);
-  const found = all.flatMap((outage) => {
-    const last = moments.filter((atMs) => atMs <= outage.toMs && (!isWithin || atMs >= outage.fromMs)).at(-1);
-    return last === undefined ? [] : [{ ...outage, fromMs: last }];
-  });
-  const lengths = found.map(({ fromMs, toMs }) => toMs - fromMs);
-  return neverBack(found, lengths) ?? meanTimeOf(lengths, ifNone);
-}
+export const harmToRecovery: Metric = {
+  name: 'harmToRecovery',
+  unit: 'ms',
+  definition: 'Mean time from the injection of a fault to the end of its longest outage.',
+  measure(run) {
+    const found = outagesOfFaults(run);
+    if (found === null) return nothing(NO_TELLING);
+    return repairOf(found.map((outage) => ({ ...outage, fromMs: outage.faultMs })));
+  },
+};
 
-/** Where the system never came back from one of them, the mean is greater than that of what was seen. */
-function neverBack(found: readonly Outage[], lengthsMs: readonly number[]): Measurement | null {
+/** The mean length of outages, of one run or of several together. It is a lower bound if one of them never ended. */
+export function repairOf(found: readonly Outage[]): Measurement {
   const lasting = found.filter(({ isOver }) => !isOver).length;
-  if (lasting === 0) return null;
-  const atLeast = lengthsMs.reduce((sum, length) => sum + length, 0) / lengthsMs.length;
+  if (lasting === 0) return meanTimeOf(found.map(lengthOf), NONE);
+  const atLeast = sumBy(found, lengthOf) / found.length;
   const which = found.length === 1 ? 'the outage' : `${lasting} of ${found.length} outages`;
   return longerThan(
     atLeast,
     `longer than ${Math.round(atLeast)} ms: ${which} had not ended with the load`,
     found.length,
   );
+}
+
+function longestOf(intervals: readonly Interval[], ifNotOver: string): Measurement {
+  const value = intervals.reduce((longest, one) => Math.max(longest, lengthOf(one)), 0);
+  if (intervals.every(({ isOver }) => isOver)) return { value, n: intervals.length, interval: null };
+  return longerThan(value, ifNotOver, intervals.length);
 }

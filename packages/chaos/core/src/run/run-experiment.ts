@@ -14,7 +14,7 @@ import { harm, heal } from './phases/harm.ts';
 import { invariantBeforeFaults } from './phases/invariant.ts';
 import { ramp } from './phases/ramp.ts';
 import { recovery } from './phases/recovery.ts';
-import { readableNodes } from './phases/steady-service.ts';
+import { readableNodes } from './phases/service-watch.ts';
 import { steadyState } from './phases/steady-state.ts';
 import { watch } from './phases/watch.ts';
 import type { Stage } from './stage.ts';

@@ -7,6 +7,7 @@ import type { Experiment } from '../experiment/experiment.ts';
 import type { Schedule } from '../experiment/schedule.ts';
 import type { Probe } from '../experiment/stop-condition.ts';
 import type { RecordedHistory } from '../history/record.ts';
+import type { Interval } from '../metrics/measured.ts';
 import type { Progress } from '../result/reporter.ts';
 import type { Liveness } from '../result/result.ts';
 import type { HostWatch } from '../safety/host-watch.ts';
@@ -70,6 +71,14 @@ export interface Stage {
   /** Nodes at which recovery probes reads, since the workload has none. */
   readable: readonly ClusterNode[];
   readonly failovers: Failover[];
+  /** The time from each removal of a fault to the recovery, by the time of that removal. Milliseconds since the run's start. */
+  readonly recoveries: Map<number, Interval>;
+  /** The times without a fault in which a node served nothing, by the start of the watch that saw each. */
+  readonly nodeOutages: Map<number, Interval>;
+  /** When the run last resumed the load, or restarted a node that had exited. No recovery can be seen before that. */
+  restoredAtMs: number | null;
+  /** Writes that asked whether a node was back. They have to end before the final reads. */
+  readonly openProbes: Promise<unknown>[];
   recovery: RecoveryOutcome | null;
   /** The name of the operation that the system did not serve again after a fault. */
   unservedOperation?: string | undefined;
@@ -81,8 +90,15 @@ export interface Stage {
   logs?: ReadonlyMap<string, readonly LogLine[]>;
   /** The ends of the further deployments of its cases, by their names. */
   readonly others: Map<string, { readonly logs: Stage['logs']; readonly residue: readonly ResidueFinding[] }>;
-  /** The phase in progress: its planned length, or 0, and its start or its last fault event on the run's clock. */
-  phase: { readonly name: PhaseName; readonly lastsMs: number; progressedAtMs: number };
+  phase: {
+    readonly name: PhaseName;
+    /** Its planned length, or 0. */
+    readonly lastsMs: number;
+    /** Milliseconds since the run's start. */
+    readonly startedAtMs: number;
+    /** Its start or its last fault event, on the run's clock. */
+    progressedAtMs: number;
+  };
   /** When the phase in progress ends at the latest, on the run's clock in milliseconds; null when nobody knows. */
   phaseEndsAtMs: number | null;
   onProgress(progress: Progress): void;
@@ -94,23 +110,31 @@ export interface Stage {
   enter(phase: PhaseName, lastsMs: number | null): void;
 }
 
-/** `reachedAfterMs`: milliseconds from the healing to each step of the recovery that was reached. */
-export type RecoveryOutcome = { readonly reachedAfterMs: Readonly<Record<string, number>> } & (
-  | { readonly isRecovered: true; readonly tookMs: number }
-  | {
-      readonly isRecovered: false;
-      readonly missing: string;
-      readonly withinMs: number;
-      /** What was still missing after a time in which every system comes to rest, wherever it runs. */
-      readonly forGood?: string;
-      /** The system refused requests and was not merely late, so a starved host is no excuse. */
-      readonly isRefusal?: true;
-      /** The system served, and was only late with writes that it had queued. */
-      readonly isBacklog?: true;
-      /** A change to the description that the responses suggest. */
-      readonly hint?: string;
-    }
-);
+/** `tookMs`: the longest recovery of the run. */
+export type RecoveryOutcome =
+  (Pick<MissedRecovery, 'reachedAfterMs'> & { readonly isRecovered: true; readonly tookMs: number }) | MissedRecovery;
+
+export interface MissedRecovery {
+  readonly isRecovered: false;
+  readonly missing: string;
+  readonly withinMs: number;
+  /** Milliseconds from the last removal to each step of the recovery that was reached. */
+  readonly reachedAfterMs: Readonly<Record<string, number>>;
+  /** The time after which the system did recover, where that was seen. */
+  readonly tookMs?: number;
+  /** The system had recovered, and stopped serving so long after the last removal. */
+  readonly stoppedAfterMs?: number;
+  /** Nothing was served in the recovery phase. */
+  readonly isStandstill?: true;
+  /** What was still missing after a time in which every system comes to rest, wherever it runs. */
+  readonly forGood?: string;
+  /** The system refused requests and was not merely late, so a starved host is no excuse. */
+  readonly isRefusal?: true;
+  /** The system served, and was only late with writes that it had queued. */
+  readonly isBacklog?: true;
+  /** A change to the description that the responses suggest. */
+  readonly hint?: string;
+}
 
 /** A time in which all nodes reported ready and no request was served. */
 export interface FalseHealth {

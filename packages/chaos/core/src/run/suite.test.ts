@@ -1,6 +1,7 @@
 import { agreement, type Checker, fail, isPhase, linearizable, noLostWrites, pass, recovered } from '@qflow/checkers';
 import { type FakeEnvironment, type Flaws, fakeEnvironment, fakeTarget } from '@qflow/testkit';
 import { expect, test } from 'vitest';
+import type { ClusterNode } from '../cluster/cluster.ts';
 import { type ExperimentDefinition, experiment } from '../experiment/define.ts';
 import { at, every, seconds } from '../experiment/timeline.ts';
 import { crash } from '../faults/crash.ts';
@@ -119,7 +120,10 @@ test('a node that does not start again says nothing once the watchdog is lost', 
   const { workload } = definition;
   // Any earlier, and the safety monitor would end the run.
   const finalReads = () => {
-    Object.assign(environment.clusters[0]!, { uncared: () => 'the watchdog has ended' });
+    const cluster = environment.clusters[0]!;
+    const { start } = cluster.processes!;
+    const loseWatchdog = () => Object.assign(cluster, { uncared: () => 'the watchdog has ended' });
+    Object.assign(cluster.processes!, { start: (node: ClusterNode) => start(node).finally(loseWatchdog) });
     return workload.finalReads();
   };
 
@@ -458,10 +462,32 @@ test('repetitions are thinned by the failure rate, and those left out stand in t
   const all = await run({ changes: { timeline }, settings: { failureRate: 1 } });
   const few = await run({ changes: { timeline }, settings: { failureRate: 0.01 } });
 
-  expect(all.detail.faults.filter(({ effective }) => effective !== null)).toHaveLength(5);
+  // Ten times the 1.4 faults of the default rate are three rounds of five.
+  expect(all.detail.faults.filter(({ effective }) => effective !== null)).toHaveLength(15);
   expect(few.detail.faults).toHaveLength(5);
   expect(few.detail.faults.filter(({ effective }) => effective !== null)).toHaveLength(1);
   expect(few.detail.verdict).toBe('pass');
+});
+
+test.each([
+  [{}, 1],
+  [{ failureRate: 0.01 }, 1],
+  [{ failureRate: 0.3 }, 3],
+  [{ failureRate: 0.3, duration: 4_500 }, 3],
+  [{ duration: 35_000 }, 7],
+  [{ failureRate: 0.3, duration: 35_000 }, 21],
+  [{ failureRate: 0.05, duration: 35_000 }, 3],
+])('with the settings %j, one fault in the timeline comes %i times', async (settings, times) => {
+  const { detail } = await run({ settings });
+
+  expect(detail.verdict).toBe('pass');
+  expect(detail.faults.filter(({ proof }) => proof.proved)).toHaveLength(times);
+});
+
+test('a fault that changes the system for good comes once at any rate', async () => {
+  const { detail } = await run({ settings: { failureRate: 1 }, changes: { injectsOnce: true } });
+
+  expect(detail.faults).toHaveLength(1);
 });
 
 test('another duration stretches the whole timeline', async () => {

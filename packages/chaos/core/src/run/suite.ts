@@ -18,6 +18,7 @@ import { assemble, type FinishedExperiment } from './assemble.ts';
 import { type Deployments, runWithRepeat } from './attempts.ts';
 import { choose } from './choose.ts';
 import { Interrupted } from './interrupted.ts';
+import { type FailoverMeasurement, measureFailover, measuresFailover } from './measure-failover.ts';
 import type { RawFigures } from './merge.ts';
 import { type Overload, withHalfTheLoad } from './overload.ts';
 import type { RunPlace } from './place.ts';
@@ -58,6 +59,8 @@ export interface SuiteOptions extends Omit<RunnerOptions, 'onProgress'> {
   admits?(experiment: Experiment): boolean;
   /** For merging this result with those of other shards. */
   onRawFigures?(figures: RawFigures): void;
+  /** Told once, before the first fault that should provoke a reaction. Undefined: no other node took over. */
+  onFailoverMeasured?(failoverMs: number | undefined): void;
   /** The experiment `id` overloaded the system, so a workload like its own gets `loweredTo` requests a second from now on. */
   onLoadLowered?(lowering: Overload & { readonly id: string; readonly loweredTo: number }): void;
 }
@@ -72,6 +75,7 @@ export class ChaosTestSuite {
   readonly #alerts: Alerting;
   /** With the load that it has proved to keep up with. */
   #target: Target;
+  #failover: Promise<FailoverMeasurement> | undefined;
 
   /** @throws Misuse when a name is none of the catalogue's */
   constructor(options: SuiteOptions) {
@@ -180,7 +184,7 @@ export class ChaosTestSuite {
         outcome = runner.notRun(experiment, 'not-runnable', obstacle.reason);
         outcome = { ...outcome, detail: { ...outcome.detail, obstacle: obstacle.kind } };
       } else {
-        ({ outcome, artefacts } = await runWithRepeat(experiment, options));
+        ({ outcome, artefacts } = await this.#run(experiment, options));
       }
     } catch (thrown) {
       outcome = runner.notRun(experiment, 'inconclusive', `the framework failed: ${messageOf(thrown)}`);
@@ -194,6 +198,20 @@ export class ChaosTestSuite {
       ...this.#replay(outcome.detail),
     };
     return { suite: suiteOf(experiment), result, outcome, executionMs: place.monotonicMs() - startMs };
+  }
+
+  /** Runs an experiment, after the one measurement of a failover if it needs that. Its result has the leftovers of both. */
+  async #run(experiment: Experiment, options: Parameters<typeof runWithRepeat>[1]): ReturnType<typeof runWithRepeat> {
+    if (!measuresFailover(experiment, options)) return runWithRepeat(experiment, options);
+    const isFirst = this.#failover === undefined;
+    this.#failover ??= measureFailover(experiment, options);
+    const { failoverMs, residue } = await this.#failover;
+    if (isFirst && !this.#cut.signal.aborted) this.#options.onFailoverMeasured?.(failoverMs);
+
+    const target = { ...options.target, measuredFailoverMs: failoverMs };
+    const { outcome, ...attempt } = await runWithRepeat(experiment, { ...options, target });
+    const detail = { ...outcome.detail, residue: [...(isFirst ? residue : []), ...outcome.detail.residue] };
+    return { ...attempt, outcome: { ...outcome, detail } };
   }
 
   /** The command that runs this experiment again with the same seed and settings. */

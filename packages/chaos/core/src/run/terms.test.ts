@@ -7,11 +7,15 @@ import type { Terms } from '../cluster/promises.ts';
 import { type ExperimentDefinition, experiment } from '../experiment/define.ts';
 import { at } from '../experiment/timeline.ts';
 import { crash } from '../faults/crash.ts';
+import { pause } from '../faults/pause.ts';
+import { slow } from '../faults/slow.ts';
+import type { FaultRecord } from '../result/result.ts';
 import { settingsSchema } from '../settings/settings.ts';
 import { register } from '../workloads/register.ts';
 import { set } from '../workloads/set.ts';
 import { memoryPlace } from './place.ts';
 import { ChaosTestRunner } from './runner.ts';
+import { ChaosTestSuite } from './suite.ts';
 
 interface Moment extends PlannedOperation {
   readonly node: string;
@@ -19,6 +23,10 @@ interface Moment extends PlannedOperation {
   /** Time for which a node has been down; 0 while all run. */
   readonly downMs: number;
   readonly wasRestarted: boolean;
+  /** Time since a node was last seen down; infinite before any fault. */
+  readonly upMs: number;
+  /** Gives no response until the client's timeout. */
+  hang(): Promise<Outcome>;
   /** Names of the nodes that are down. */
   readonly down: readonly string[];
   /** Every acknowledged write, oldest first. */
@@ -26,7 +34,7 @@ interface Moment extends PlannedOperation {
 }
 
 /** A habit of a store: its own outcome of a request, or nothing for the sound one. */
-type Habit = (moment: Moment) => Outcome | false | undefined;
+type Habit = (moment: Moment) => Outcome | Promise<Outcome> | false | undefined;
 
 const refused: Outcome = { type: 'fail', error: '503' };
 const readAsOf = ({ log, key }: Moment, ms: number): Outcome => ({
@@ -38,13 +46,17 @@ function storeWith(habit: Habit): Environment {
   const fake = fakeEnvironment();
   const log: Moment['log'] = [];
   let wholeAtMs = 0;
+  let downAtMs = -Infinity;
+  const hang = () => fake.clock.sleep(2_000).then((): Outcome => ({ type: 'info', error: 'no response' }));
   async function apply(node: string, operation: PlannedOperation): Promise<Outcome> {
-    const { nodes } = fake.clusters[0]!.system;
+    const { nodes } = fake.clusters.at(-1)!.system;
     const nowMs = fake.clock.nowNs() / 1e6;
     if (nodes.every(({ state }) => state === 'running')) wholeAtMs = nowMs;
+    else downAtMs = nowMs;
     const wasRestarted = nodes.some(({ incarnation }) => incarnation > 1);
     const down = nodes.flatMap(({ state }, index) => (state === 'running' ? [] : [`n${index + 1}`]));
-    const moment = { ...operation, node, down, nowMs, downMs: nowMs - wholeAtMs, wasRestarted, log };
+    const times = { nowMs, downMs: nowMs - wholeAtMs, upMs: nowMs - downAtMs };
+    const moment = { ...operation, ...times, node, down, wasRestarted, log, hang };
     const outcome = habit(moment) || (operation.f === 'read' && readAsOf(moment, nowMs));
     if (outcome) return outcome;
     log.push({ key: operation.key, value: operation.value, atMs: nowMs });
@@ -59,20 +71,16 @@ function storeWith(habit: Habit): Environment {
   };
 }
 
-async function run(
-  habit: Habit | Environment,
-  terms: Terms = {},
-  changes: Partial<ExperimentDefinition> = {},
-  settings = {},
-) {
-  const runner = new ChaosTestRunner({
-    environment: typeof habit === 'function' ? storeWith(habit) : habit,
-    target: { ...fakeTarget, workloads: ['register', 'set'], promises: {}, ...terms },
-    settings: settingsSchema.parse(settings),
-    seed: 7,
-    runId: 'r1',
-  });
-  const written = experiment({
+const optionsOf = (habit: Habit | Environment, terms: Terms, settings: object) => ({
+  environment: typeof habit === 'function' ? storeWith(habit) : habit,
+  target: { ...fakeTarget, workloads: ['register', 'set'], promises: {}, ...terms },
+  settings: settingsSchema.parse(settings),
+  seed: 7,
+  runId: 'r1',
+});
+
+const experimentWith = (changes: Partial<ExperimentDefinition>) =>
+  experiment({
     name: 'nodes/leader-failure',
     question: 'Does the store survive its leader?',
     expectation: 'It does.',
@@ -89,6 +97,15 @@ async function run(
     ],
     ...changes,
   });
+
+async function run(
+  habit: Habit | Environment,
+  terms: Terms = {},
+  changes: Partial<ExperimentDefinition> = {},
+  settings = {},
+) {
+  const written = experimentWith(changes);
+  const runner = new ChaosTestRunner(optionsOf(habit, terms, settings));
   return (await runner.run(written, await memoryPlace().open(written.name))).detail;
 }
 
@@ -153,7 +170,7 @@ describe('recovery', () => {
         wasRestarted && ++count % every === 0 && refused;
 
     expect(await run(oneIn(40))).toMatchObject(passed);
-    expect(await run(oneIn(4))).toMatchObject(failed('not served steadily'));
+    expect(await run(oneIn(5))).toMatchObject(failed('not served steadily'));
   });
 
   test('takes as long as promised, and the time to confirm it does not count', async () => {
@@ -162,6 +179,132 @@ describe('recovery', () => {
     expect(await run(warmsUp, {}, untimed)).toMatchObject(failed('promises.within changes it'));
     expect(await run(warmsUp, { promises: { withinMs: 20_000 } })).toMatchObject(passed);
     expect(await run(sound, { promises: { withinMs: 1_000 } })).toMatchObject(passed);
+  });
+});
+
+describe('a recovery that takes 8 s', () => {
+  const promised = (withinMs: number): Terms => ({ promises: { withinMs } });
+  const isLate = ({ down, upMs }: Moment): boolean => down.length === 0 && upMs < 8_000;
+  const refuses: Habit = (moment) => isLate(moment) && refused;
+  const hangsAtOneNode: Habit = (moment) => isLate(moment) && moment.node === 'n3' && moment.hang();
+  const refusesReadsAtOneNode: Habit = (moment) => moment.node === 'n3' && moment.f === 'read' && refuses(moment);
+  const restartOf = (atMs: number) => at(atMs, crash({ nodes: { names: ['n4'] } }), { lastsMs: 1_000 });
+  const thenIdle = { ...untimed, timeline: [restartOf(500)], harmMs: 20_000 };
+  const near8s = expect.closeTo(8_000, -3.3);
+
+  test.each([
+    ['everywhere', refuses],
+    ['at one node that hangs', hangsAtOneNode],
+    ['for the reads of one node', refusesReadsAtOneNode],
+  ])('%s breaks a promise of 4 s and keeps one of 10 s, long before the fault phase ends', async (_, habit) => {
+    expect(await run(habit, promised(4_000), thenIdle)).toMatchObject(failed('the recovery took'));
+    expect(await run(habit, promised(10_000), thenIdle)).toMatchObject(passed);
+  });
+
+  test.each([4_000, 10_000])(
+    'has one figure in the check, the metric and the chart, under a promise of %i ms',
+    async (withinMs) => {
+      const { checks, metrics, recoveries, faults } = await run(hangsAtOneNode, promised(withinMs), thenIdle);
+
+      const [{ tookMs }] = checks.find(({ name }) => name === 'back-to-steady-state')!.evidence as [{ tookMs: number }];
+      const fromMs = faults[0]!.healedAtMs!;
+      expect(tookMs).toEqual(near8s);
+      expect(metrics.healToRecovery?.value).toBeCloseTo(tookMs);
+      expect(recoveries).toEqual([{ fromMs, toMs: expect.closeTo(fromMs + tookMs), isOver: true }]);
+      expect(metrics.mttr?.value).toEqual(near8s);
+    },
+  );
+
+  test('fails after an earlier fault too, and holds the next one back', async () => {
+    let isFirst = true;
+    const once: Habit = (moment) => {
+      if (moment.wasRestarted && moment.down.length > 0) isFirst = false;
+      return isFirst && hangsAtOneNode(moment);
+    };
+    const twice = { ...untimed, timeline: [restartOf(500), restartOf(2_000)], harmMs: 4_000 };
+
+    const { faults, ...detail } = await run(once, promised(4_000), twice);
+
+    expect(detail).toMatchObject(failed('at n3'));
+    expect(faults[1]!.injectedAtMs! - faults[0]!.healedAtMs!).toBeGreaterThan(8_000);
+  });
+
+  test.each([
+    ['last', [restartOf(500)]],
+    ['first', [restartOf(500), at(15_000, pause({ nodes: { names: ['n1'] } }), { lastsMs: 1 })]],
+  ])('fails after the %s fault on a target without promises, whose timeline does not wait', async (_, timeline) => {
+    const afterRestart: Habit = (moment) => moment.nowMs < 15_000 && refuses(moment);
+    const changes = { ...thenIdle, timeline, recovery: { withinMs: 4_000 } };
+
+    expect(await run(afterRestart, { promises: undefined }, changes)).toMatchObject(failed('back-to-steady-state'));
+  });
+
+  test('is not confused with a later outage, which fails only if it outlasts the bound', async () => {
+    const downFor =
+      (ms: number): Habit =>
+      ({ upMs, f }) =>
+        f === 'write' && upMs > 9_000 && upMs < 9_000 + ms && refused;
+
+    expect(await run(downFor(1_000), promised(4_000), thenIdle)).toMatchObject(passed);
+    expect(await run(downFor(9_000), promised(4_000), thenIdle)).toMatchObject(failed('service stopped again'));
+  });
+
+  test('of a replica counts from the removal, although the run was confirming service meanwhile', async () => {
+    const catchesUp: Habit = (moment) =>
+      isLate(moment) && moment.f === 'read' && moment.node === 'n2' && readAsOf(moment, moment.nowMs - moment.upMs);
+    const eventual = (withinMs: number): Terms => ({ promises: { withinMs, consistency: 'eventual' } });
+    const changes = { ...thenIdle, harmMs: 2_000 };
+    const steadyLag: Habit = (moment) =>
+      moment.wasRestarted && moment.f === 'read' && readAsOf(moment, moment.nowMs - 3_000);
+
+    expect(await run(catchesUp, eventual(6_500), changes)).toMatchObject(failed('acknowledged writes were late'));
+    expect(await run(catchesUp, eventual(10_000), changes)).toMatchObject(passed);
+    expect(await run(steadyLag, eventual(4_000), changes)).toMatchObject(passed);
+  });
+});
+
+describe('a timeline that waits for an election of 7 s', () => {
+  const elects: Habit = ({ down, downMs }) => down.includes('n1') && downMs < 7_000 && refused;
+  const on = (name: string) => ({ nodes: { names: [name] } });
+  const lengthOf = ({ injectedAtMs, removalAtMs }: FaultRecord): number => removalAtMs! - injectedAtMs!;
+
+  test('keeps faults together that were meant to overlap', async () => {
+    const timeline = [
+      at(0, slow({ ...on('n2'), stoppedShare: [0.1, 0.2] }), { lastsMs: 5_000 }),
+      at(1_000, crash(on('n1')), { lastsMs: 500, awaitsFailover: true }),
+      at(3_000, pause(on('n3')), { lastsMs: 500 }),
+    ];
+
+    const { verdict, faults } = await run(elects, {}, { ...untimed, cluster: { nodes: 7 }, timeline });
+
+    expect(verdict).toBe('pass');
+    expect(faults[2]!.injectedAtMs! - faults[1]!.injectedAtMs!).toBeGreaterThan(8_900);
+    expect(faults[0]!.removalAtMs).toBeGreaterThan(faults[2]!.healedAtMs!);
+  });
+
+  test('measures that election once, and makes the faults of all experiments outlast it', async () => {
+    const measured: unknown[] = [];
+    const timeline = [at(0, pause(on('n3')), { lastsMs: 250, outlastsFailover: true })];
+    const { nodeFailure } = await new ChaosTestSuite({
+      ...optionsOf(elects, {}, {}),
+      catalogue: ['nodes/one', 'nodes/two'].map((name) => experimentWith({ ...untimed, name, timeline })),
+      ...{ names: [], version: '0', place: memoryPlace(), reporters: [] },
+      onFailoverMeasured: (ms) => measured.push(ms),
+    }).run();
+
+    expect(measured).toEqual([expect.closeTo(7_000, -3)]);
+    for (const { verdict, faults } of nodeFailure.details) {
+      expect([verdict, faults.length, lengthOf(faults[0]!)]).toEqual(['pass', 1, expect.closeTo(14_000, -3)]);
+    }
+  });
+
+  test('goes by the promise where nothing was measured, and says so where there is none either', async () => {
+    const changes = { ...untimed, timeline: [at(0, pause(on('n3')), { lastsMs: 250, outlastsFailover: true })] };
+
+    const promised = await run(elects, { promises: { failoverMs: 9_000 } }, changes);
+
+    expect(lengthOf(promised.faults[0]!)).toBeCloseTo(9_000, -3);
+    expect((await run(elects, {}, changes)).leftOut).toMatchObject([{ what: 'faults that outlast a failover' }]);
   });
 });
 

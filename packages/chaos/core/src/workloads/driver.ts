@@ -20,6 +20,8 @@ export interface Load {
   readonly tally: Tally;
   /** Aborted once nothing more is asked for. */
   readonly ended: AbortSignal;
+  /** Whether the operation with this due time came on the heels of another. Those count in no share of served operations. */
+  isBesideRate(dueNs: number): boolean;
   /** Turns the next write of each key into a read. A write could otherwise hide what a fault has lost. */
   readBeforeWriting(): void;
   /** No operation falls due until `resume`. */
@@ -47,6 +49,7 @@ export function startLoad(
   const burst = Math.min(workload.burst ?? 1, Math.ceil(workload.ratePerSecond / LEAST_BURSTS_PER_SECOND));
   const startNs = clock.nowNs();
   const open = new Set<Promise<void>>();
+  const besideRate = new Set<number>();
   let isPaused = false;
   let readKeys: Set<string | undefined> | null = null;
 
@@ -61,6 +64,7 @@ export function startLoad(
   const send = (operation: Due, dueNs: number, heels: Heels | undefined): void => {
     // A volley would outweigh all else in its second.
     const counted = heels === undefined ? tally : null;
+    if (counted === null) besideRate.add(dueNs);
     counted?.due(dueNs / 1e6);
     if (processes.openOperations >= mostOpen) {
       processes.shed(operation, dueNs);
@@ -118,6 +122,7 @@ export function startLoad(
   return {
     tally,
     ended: stopped.signal,
+    isBesideRate: (dueNs) => besideRate.has(dueNs),
     readBeforeWriting() {
       readKeys = new Set();
     },

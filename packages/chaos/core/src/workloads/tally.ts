@@ -16,7 +16,6 @@ interface Ends {
 export class Tally {
   readonly #buckets = new Map<number, Bucket>();
   readonly #ends = new Map<number, Ends>();
-  #progress: { readonly fromMs: number; firstServedAtMs: number | null } | null = null;
   #completed = 0;
   #unserved = 0;
 
@@ -29,7 +28,6 @@ export class Tally {
     if (isServed) {
       ends.latenciesMs.push(atMs - dueMs);
       this.#bucketOf(dueMs).served += 1;
-      if (this.#progress !== null && dueMs >= this.#progress.fromMs) this.#progress.firstServedAtMs ??= atMs;
       this.#completed += 1;
     } else {
       ends.unserved += 1;
@@ -70,27 +68,12 @@ export class Tally {
     return { served, unserved };
   }
 
-  /** How many of them were served. */
-  endedBetween(fromMs: number, toMs: number): number {
-    return this.endedIn(fromMs, toMs).served;
-  }
-
   /** A quantile of the latencies of operations that ended served in an interval, or null when none did. */
   latencyMs(quantile: number, fromMs: number, toMs: number): number | null {
     const latencies = this.#endsBetween(fromMs, toMs)
       .flatMap(({ latenciesMs }) => latenciesMs)
       .sort((one, other) => one - other);
     return latencies[Math.min(latencies.length - 1, Math.floor(quantile * latencies.length))] ?? null;
-  }
-
-  /** From here on, the first operation that falls due later and is served is remembered. */
-  expectProgressFrom(fromMs: number): void {
-    this.#progress = { fromMs, firstServedAtMs: null };
-  }
-
-  /** When the first operation that fell due after that moment ended served, or null while none has. */
-  get firstServedAtMs(): number | null {
-    return this.#progress?.firstServedAtMs ?? null;
   }
 
   /** The share that was served, or null when nothing fell due. */

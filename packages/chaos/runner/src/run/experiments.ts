@@ -9,6 +9,7 @@ import {
   namesBehind,
   printRunFile,
   type RawFigures,
+  reactionMs,
 } from '@qflow/core';
 import { detailsOf, duration, type ReportFile, recordOf } from '@qflow/report';
 import { applicationOf } from '@qflow/systems';
@@ -90,6 +91,12 @@ async function runSuite(run: Admitted, { options, earlier, note, trial, pool, sp
     spentMs: spentMs(),
     ...(budgetMs !== null && { admits }),
     onRawFigures: (one) => figures.push(one),
+    onFailoverMeasured: (failoverMs) =>
+      note(
+        failoverMs === undefined
+          ? 'Warning: no failover could be measured, so only promises.failover can fit the faults to this system'
+          : `A failover took ${duration(failoverMs)}, so faults that should provoke a reaction last at least ${duration(reactionMs({ ...request.target, measuredFailoverMs: failoverMs }))}`,
+      ),
     onLoadLowered: ({ id, cause, ratePerSecond, loweredTo }) =>
       note(
         `Warning: ${id} ${overloadWords[cause]} at ${ratePerSecond} requests a second, so the load drops to ${loweredTo}${request.own === null ? '' : '; "rate" overrides that'}`,

@@ -1,4 +1,4 @@
-import { type Experiment, policyOf, reachedBy } from '@qflow/core';
+import { type Experiment, policyOf, reachedBy, roundsOf } from '@qflow/core';
 import type { RunRequest } from '../request/request.ts';
 import { areAlike, isKeptAfter, mayShare, useBy, useByTrial } from '../reuse/pool.ts';
 import type { Trial } from './trial.ts';
@@ -23,7 +23,7 @@ function expectedMs(
   trial: Times,
   isLeast = false,
 ): number {
-  const { baselineMs, harmMs, timeline, cases } = experiment;
+  const { baselineMs, timeline, cases } = experiment;
   const { readyAfterMs = DEPLOY_MS, startsMs = {} } = trial ?? {};
   const earlier = previous === undefined ? useByTrial(experiment, request) : useBy(previous);
   const isKept =
@@ -36,9 +36,9 @@ function expectedMs(
     .filter(({ fault }) => fault.needs.includes('processes.restart'))
     .map(({ fault }) => reachedBy(fault.nodes, request.target.services ?? []))
     .reduce((sum, services) => sum + Math.max(0, ...services.map(({ name }) => startsMs[name] ?? 0)), 0);
-  const faultsMs = request.settings.duration ?? harmMs;
+  const { least: rounds, windowMs: faultsMs } = roundsOf(experiment, request.settings);
   const steadyMs = trial === undefined ? 0 : Math.min(policyOf(experiment).steadyMs, faultsMs);
-  return deployMs + baselineMs + faultsMs + restartsMs + steadyMs + AROUND_MS;
+  return deployMs + rounds * (baselineMs + restartsMs) + faultsMs + steadyMs + AROUND_MS;
 }
 
 export function forecastMs(experiments: readonly Experiment[], request: Request, trial: Times): number {

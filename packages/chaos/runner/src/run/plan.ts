@@ -3,24 +3,30 @@ import {
   type ClusterNode,
   clusterNodesOf,
   conditionsOf,
+  counted,
   describeFault,
   type Experiment,
   failoverWaitMs,
+  faultsPerRound,
   fitted,
   greatestDurationMs,
   harmNamed,
   limitOf,
+  measuresFailover,
   needsOf,
   offersOf,
+  roundsOf,
   scheduleOf,
   stopArmed,
   type TimelineEntry,
   toleranceOf,
   worstByService,
 } from '@qflow/core';
-import { sourceOf, targetTitle } from '@qflow/report';
+import { duration, sourceOf, targetTitle } from '@qflow/report';
+import { sumBy } from 'es-toolkit/math';
 import { isRankedByTraffic } from '../request/quick.ts';
 import type { RunRequest } from '../request/request.ts';
+import { forecastMs } from './forecast.ts';
 import { type Planned, startLines, stopLine, summaryOf } from './plan-summary.ts';
 
 /** What a run would do, for a person to read before it is done. Nothing is started to find out. */
@@ -36,13 +42,18 @@ export async function plan(request: RunRequest, hasDetails = false): Promise<str
       obstacle: await runner.obstacle(experiment),
     });
   }
-  const runnable = planned.filter(({ obstacle }) => obstacle === null).length;
-  const count = runnable < planned.length ? `${runnable} of ${planned.length}` : runnable;
+  const runnable = planned.flatMap(({ experiment, obstacle }) => (obstacle === null ? experiment : []));
+  const count = runnable.length < planned.length ? `${runnable.length} of ${planned.length}` : runnable.length;
+  const asWritten = experiments.filter((_, place) => planned[place]!.obstacle === null);
   const parts = [
     `Would run ${count} ${experiments.length === 1 ? 'experiment' : 'experiments'} with ${title} on ${environment.name}, seed ${seed}. Nothing is started.`,
     `Settings: ${Object.entries(settings)
       .map(([name, value]) => `${name} ${value}`)
       .join(', ')}`,
+    ...totalLines(runnable, request),
+    ...(asWritten.some((experiment) => measuresFailover(experiment, request))
+      ? ['Measures a failover once: it pauses the leader of a further cluster until other nodes take over.']
+      : []),
     ...(isRankedByTraffic(request)
       ? ['This quick set is a first guess: a run ranks the services by the traffic of its trial.']
       : []),
@@ -58,6 +69,23 @@ export async function plan(request: RunRequest, hasDetails = false): Promise<str
   return parts.join('\n');
 }
 
+/** The faults and the time of the whole run. Cases are not known before it. */
+function totalLines(experiments: readonly Experiment[], request: RunRequest): readonly string[] {
+  const { settings, environment } = request;
+  if (experiments.length === 0 || experiments.some(({ cases }) => cases !== undefined)) return [];
+  const faults = sumBy(experiments, (one) => expectedRounds(one, settings) * faultsPerRound(one, settings.failureRate));
+  const time = duration(Math.ceil(forecastMs(experiments, request, undefined) / 1_000) * 1_000);
+  const caveat =
+    environment.name === 'simulation' ? ' of virtual time' : ', plus the waits for starts, failovers and recoveries';
+  return [`In total: about ${counted(Math.round(faults), 'fault')} in ${time}${caveat}`];
+}
+
+function expectedRounds(experiment: Experiment, settings: RunRequest['settings']): number {
+  const { least, fillMs } = roundsOf(experiment, settings);
+  const { harmMs, baselineMs } = experiment;
+  return Math.max(least, Math.floor((fillMs + baselineMs) / (harmMs + baselineMs)));
+}
+
 function planOf(experiment: Experiment, request: RunRequest, obstacle: string | null): readonly string[] {
   const { environment, target, settings } = request;
   const { nodes } = experiment.cluster;
@@ -66,7 +94,7 @@ function planOf(experiment: Experiment, request: RunRequest, obstacle: string | 
   // Every draw uses its opportunity: the worst that any seed could choose.
   const schedule = scheduleOf(experiment, settings, { unit: () => 0 });
   const topology = { nodes: clusterNodesOf(target, nodes), tolerance, services: target.services };
-  const harmMs = settings.duration ?? experiment.harmMs;
+  const harmMs = roundsOf(experiment, settings).windowMs;
   const stretch = schedule.harmMs / experiment.harmMs;
   // The entries as the run injects them: at its intensity.
   const entries = [...new Set(schedule.opportunities.map(({ entry }) => entry))];
@@ -98,7 +126,7 @@ function planOf(experiment: Experiment, request: RunRequest, obstacle: string | 
     `  faults    ${seconds(harmMs)} long${settings.failureRate === 0 ? ', but a control run: failureRate is 0' : ''}`,
     ...(harmMs > schedule.harmMs
       ? [
-          `            in ${experiment.injectsOnce === true ? 'one round' : 'rounds'} of ${seconds(schedule.harmMs)}, followed by recovery`,
+          `            in ${counted(expectedRounds(experiment, settings), 'round')} of ${seconds(schedule.harmMs)}, each followed by recovery`,
         ]
       : []),
     ...(experiment.order === 'drawn' ? ['            one after the other; the seed decides their order, such as'] : []),
@@ -133,10 +161,12 @@ function entryOf({ starts, fault, lastsMs, repeats }: TimelineEntry, stretch: nu
   return `${moment}: ${describeFault(fault)}, ${end}${again}`;
 }
 
-function holdOf({ awaitsFailover, fault }: TimelineEntry, promises: RunRequest['target']['promises']): string {
-  if (awaitsFailover !== true || promises === undefined) return '';
-  const rounds = fault.nodes === 'leader' ? ', and runs once for each node if none names a leader' : '';
-  return `; the timeline waits up to ${seconds(failoverWaitMs(promises))} for a failover${rounds}`;
+function holdOf(entry: TimelineEntry, promises: RunRequest['target']['promises']): string {
+  if (promises === undefined) return '';
+  const outlasts = entry.outlastsFailover === true ? '; it lasts longer than a failover of this system' : '';
+  if (entry.awaitsFailover !== true) return outlasts;
+  const rounds = entry.fault.nodes === 'leader' ? ', and runs once for each node if none names a leader' : '';
+  return `; the timeline waits up to ${seconds(failoverWaitMs(promises))} for a failover${rounds}${outlasts}`;
 }
 
 /** What the user demands of every run, and who is told. */

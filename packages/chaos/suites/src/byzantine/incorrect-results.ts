@@ -19,6 +19,7 @@ export const incorrectResults = experiment({
   about: 'quorum',
 
   cluster: { nodes: 7 },
+  needsEveryVictim: true,
   // As many as seven nodes with their workers carry on two cores: a backlog would say nothing about Byzantine nodes.
   workload: flows({ ratePerSecond: 6, timeoutMs: seconds(5) }),
   baselineMs: seconds(2),

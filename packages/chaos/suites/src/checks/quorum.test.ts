@@ -14,6 +14,22 @@ const twoDown: readonly At[] = [
 describe('refuses-without-quorum', () => {
   const check = refusesWithoutQuorum({ tolerance: 1 });
 
+  test.each([
+    ['read', 50, 'pass'],
+    ['read', 80, 'fail'],
+    ['write', 50, 'fail'],
+  ])('with a lease of 30 ms from 40 ms on, a %s that is served at %i ms is a %s', (f, atMs, verdict) => {
+    const history = historyAt(
+      ...twoDown,
+      [45, { ...invoke(3), f: 'write' }],
+      [atMs, { ...invoke(2), f }],
+      [atMs + 1, { ...end(2, 'ok'), f }],
+      [90, phase('heal')],
+    );
+
+    expect(check.relaxedTo!({ reactionMs: 30 }).check(history).verdict).toBe(verdict);
+  });
+
   test('passes when whatever is asked without a quorum stays without an answer, or is refused', () => {
     const history = historyAt(
       ...twoDown,

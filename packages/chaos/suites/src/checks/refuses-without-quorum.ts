@@ -1,9 +1,11 @@
 import { type Checker, fail, inconclusive, operations, pass } from '@qflow/checkers';
-import { harmWindows } from '@qflow/core';
+import { harmWindows, onlyReads } from '@qflow/core';
 
 export interface RefusesWithoutQuorumOptions {
   /** So many nodes may be harmed at once, and the others still are a quorum. */
   readonly tolerance: number;
+  /** A leader may serve reads for so long after it has lost its quorum, as under a lease. Other checks judge whether those are stale. */
+  readonly leaseMs?: number;
 }
 
 /**
@@ -12,14 +14,15 @@ export interface RefusesWithoutQuorumOptions {
  * No operation that was asked for in such a window ends in `ok` within it. Reads the fault events `proved` and `healed`, and
  * the phase `heal`.
  */
-export function refusesWithoutQuorum({ tolerance }: RefusesWithoutQuorumOptions): Checker {
+export function refusesWithoutQuorum({ tolerance, leaseMs = 0 }: RefusesWithoutQuorumOptions): Checker {
   return {
     name: 'refuses-without-quorum',
     meaning: 'While more nodes are faulty than the system tolerates, no new operation succeeds.',
     category: 'safety',
     advice: 'Have each node refuse, or wait, while it does not reach a majority.',
     promise: 'consistency',
-    tolerating: (nodes) => refusesWithoutQuorum({ tolerance: nodes }),
+    tolerating: (nodes) => refusesWithoutQuorum({ tolerance: nodes, leaseMs }),
+    relaxedTo: ({ reactionMs = 0 }) => refusesWithoutQuorum({ tolerance, leaseMs: Math.max(leaseMs, reactionMs) }),
 
     check(history) {
       const windows = harmWindows(history).filter(({ harmed }) => harmed.size > tolerance);
@@ -31,6 +34,7 @@ export function refusesWithoutQuorum({ tolerance }: RefusesWithoutQuorumOptions)
           return invocation.index > fromIndex && invocation.index < toIndex;
         });
         if (within === undefined) continue;
+        if (onlyReads(invocation) && invocation.time < within.fromNs + leaseMs * 1e6) continue;
         asked += 1;
         if (outcome !== 'ok' || completion === undefined || completion.index > within.toIndex) continue;
         return fail(

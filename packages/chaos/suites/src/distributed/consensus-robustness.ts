@@ -21,6 +21,7 @@ export const consensusRobustness = experiment({
 
   // Two may fail at once.
   cluster: { nodes: 7 },
+  needsEveryVictim: true,
   workload: register({ keys: 3, ratePerSecond: 60 }),
   baselineMs: seconds(1),
   harmMs: seconds(7),
@@ -35,6 +36,7 @@ export const consensusRobustness = experiment({
     when('proposal-half-sent', partition({ nodes: 'leader' }), {
       afterMs: seconds(1.6),
       lastsMs: seconds(1),
+      awaitsFailover: true,
       repeats,
       orAtOnce: true,
     }),

@@ -19,7 +19,7 @@ export const libp2pResilience = experiment({
   harmMs: seconds(9),
   timeline: [
     // First, while all links are up. The nodes ask for a sign of life after 0.8 or 1 s, and wait 2 s for it.
-    at(seconds(0.2), stallLinks(anyNode), { lastsMs: seconds(5.3) }),
+    at(seconds(0.2), stallLinks(anyNode), { lastsMs: seconds(5.3), outlastsFailover: true }),
     at(seconds(6.7), resetLinks(anyNode), { lastsMs: seconds(0.4) }),
     at(seconds(7.7), restart(anyNode), { lastsMs: seconds(0.1) }),
     at(seconds(8.5), restart(anyNode), { lastsMs: seconds(0.1) }),

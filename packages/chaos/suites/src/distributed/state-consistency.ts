@@ -46,6 +46,9 @@ const faults = [
   lie({ nodes, tamper: 0.2, replay: 0.2 }),
 ];
 
+/** Peers notice these only by a timeout. */
+const silencing = ['pause', 'partition', 'stall-links'];
+
 export const stateConsistency = experiment({
   name: 'distributed/state-consistency',
   question: 'Do all nodes show the same state, whatever fails and whatever had failed before?',
@@ -58,7 +61,13 @@ export const stateConsistency = experiment({
   baselineMs: seconds(1),
   harmMs: 200 + 600 * faults.length,
   order: 'drawn',
-  timeline: faults.map((fault, place) => at(200 + 600 * place, fault, { lastsMs: 250, ifPossible: true })),
+  timeline: faults.map((fault, place) =>
+    at(200 + 600 * place, fault, {
+      lastsMs: 250,
+      ifPossible: true,
+      ...(silencing.includes(fault.name) && { outlastsFailover: true }),
+    }),
+  ),
   recovery: { withinMs: seconds(10) },
   checks: [
     ...registerSafety(),

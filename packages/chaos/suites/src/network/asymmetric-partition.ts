@@ -23,8 +23,11 @@ export const asymmetricPartition = experiment({
     // Nobody hears the leader, which hears everybody.
     at(seconds(0.5), partition({ nodes: 'leader', way: 'from' }), { lastsMs: seconds(3), awaitsFailover: true }),
     // The leader is heard, and hears nobody.
-    at(seconds(4.5), partition({ nodes: 'leader', way: 'to' }), { lastsMs: seconds(3) }),
-    at(seconds(8.5), partition({ nodes: { role: 'any', count: 'tolerance' }, way: 'from' }), { lastsMs: seconds(3) }),
+    at(seconds(4.5), partition({ nodes: 'leader', way: 'to' }), { lastsMs: seconds(3), outlastsFailover: true }),
+    at(seconds(8.5), partition({ nodes: { role: 'any', count: 'tolerance' }, way: 'from' }), {
+      lastsMs: seconds(3),
+      outlastsFailover: true,
+    }),
   ],
   recovery: { withinMs: seconds(10) },
   checks: [

@@ -19,7 +19,7 @@ export const congestion = experiment({
   harmMs: seconds(15),
   timeline: [
     at(seconds(0.2), bandwidth({ nodes: 'all', bytesPerSecond: capBytesPerSecond }), { lastsMs: seconds(14) }),
-    at(seconds(2), flood({ nodes: 'all', bytesPerSecond: 1_000_000 }), { lastsMs: seconds(6), ifPossible: true }),
+    at(seconds(2), flood({ nodes: 'all', bytesPerSecond: 1_000_000 }), { lastsMs: seconds(6) }),
     at(seconds(9), wipe({ nodes: { role: 'any', count: 1 } }), { lastsMs: seconds(0.5), ifPossible: true }),
   ],
   recovery: { withinMs: seconds(15) },

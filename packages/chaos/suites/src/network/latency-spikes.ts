@@ -6,9 +6,9 @@ import { registerSafety } from '../register-safety.ts';
 
 export const latencySpikes = experiment({
   name: 'network/latency-spikes',
-  question: 'Does the cluster stop while its network is slower than its leader timeout?',
+  question: 'Does the cluster stop while its links delay every message by a quarter of a second?',
   expectation:
-    'Nodes give leaders more time, and serve something within eight seconds. Five seconds after the heal they serve as before.',
+    'It serves something within eight seconds, even if that delay exceeds its leader timeout. Five seconds after the heal it serves again.',
   about: 'peers',
 
   cluster: { nodes: 4, isFixed: true },

@@ -27,10 +27,10 @@ export const multiRegionPartition = experiment({
   harmMs: seconds(17.5),
   timeline: [
     at(seconds(0.2), latency({ nodes, shape: { regions }, delayMs: 25, jitterMs: 5 })),
-    at(seconds(2), cut([0, 1], [1, 2]), { lastsMs: seconds(3) }),
+    at(seconds(2), cut([0, 1], [1, 2]), { lastsMs: seconds(3), outlastsFailover: true }),
     // Longer than a silence is before nodes notice that their quorum is gone: what they do then is the question.
-    at(seconds(6.5), cut([0, 1], [0, 2]), { lastsMs: seconds(5) }),
-    at(seconds(13.5), cut([1, 2]), { lastsMs: seconds(3) }),
+    at(seconds(6.5), cut([0, 1], [0, 2]), { lastsMs: seconds(5), outlastsFailover: true }),
+    at(seconds(13.5), cut([1, 2]), { lastsMs: seconds(3), outlastsFailover: true }),
   ],
   recovery: { withinMs: seconds(10) },
   checks: [

@@ -8,8 +8,7 @@ const lossLastsMs = seconds(3);
 
 export const packetLossExperiment = experiment({
   name: 'network/packet-loss',
-  question:
-    'Does the cluster stay correct when its network loses packets, and loses, doubles and reorders whole messages?',
+  question: 'Does the cluster stay correct when its network loses more and more of its packets?',
   expectation: 'It becomes slower and stays correct: it serves over half of the requests, and carries out each once.',
   about: 'peers',
 

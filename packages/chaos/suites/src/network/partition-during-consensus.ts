@@ -18,11 +18,11 @@ export const partitionDuringConsensus = experiment({
   baselineMs: seconds(1),
   harmMs: seconds(13),
   timeline: [
-    when('proposal-half-sent', proposer, { afterMs: seconds(0.2), lastsMs, orAtOnce: true }),
-    when('certificate', proposer, { where: { kind: 'notarize' }, afterMs: seconds(2.7), lastsMs, orAtOnce: true }),
-    when('vote', voter, { where: { kind: 'notarize' }, afterMs: seconds(5.2), lastsMs, orAtOnce: true }),
-    when('vote', proposer, { where: { kind: 'finalize' }, afterMs: seconds(7.7), lastsMs, orAtOnce: true }),
-    when('finalized', proposer, { afterMs: seconds(10.2), lastsMs, orAtOnce: true }),
+    when('proposal-half-sent', proposer, { afterMs: seconds(0.2), lastsMs }),
+    when('certificate', proposer, { where: { kind: 'notarize' }, afterMs: seconds(2.7), lastsMs }),
+    when('vote', voter, { where: { kind: 'notarize' }, afterMs: seconds(5.2), lastsMs }),
+    when('vote', proposer, { where: { kind: 'finalize' }, afterMs: seconds(7.7), lastsMs }),
+    when('finalized', proposer, { afterMs: seconds(10.2), lastsMs }),
   ],
   recovery: { withinMs: seconds(10) },
   checks: [

@@ -6,6 +6,7 @@ import { registerSafety } from '../register-safety.ts';
 
 /** Of seven nodes. */
 const tolerance = 2;
+const tooMany = { role: 'any', count: 'too-many' } as const;
 
 export const splitBrain = experiment({
   name: 'network/split-brain',
@@ -15,13 +16,14 @@ export const splitBrain = experiment({
   about: 'peers',
 
   cluster: { nodes: 7 },
-  beyondTolerance: { nodes: 7, why: 'what four and three do, of whom neither is a quorum, is half of the question' },
+  beyondTolerance: { nodes: 7, why: 'what the sides do when none of them is a quorum is half of the question' },
   workload: register({ keys: 3, ratePerSecond: 50 }),
   baselineMs: seconds(1.5),
   harmMs: seconds(14),
   timeline: [
     at(seconds(0.5), partition({ nodes: { role: 'any', count: 'tolerance' }, shape: 'aside' }), {
       awaitsFailover: true,
+      outlastsFailover: true,
       lastsMs: seconds(3),
     }),
     at(seconds(4.5), partition({ nodes: { role: 'leader', count: 'tolerance' }, shape: 'aside' }), {
@@ -29,8 +31,12 @@ export const splitBrain = experiment({
       lastsMs: seconds(3),
     }),
     // Longer than a silence is before nodes notice that their quorum is gone: what they do then is the question.
-    at(seconds(8.5), partition({ nodes: { role: 'any', count: 'too-many' }, shape: 'aside' }), {
+    at(seconds(8.5), partition({ nodes: tooMany, shape: 'aside' }), {
+      outlastsFailover: true,
       lastsMs: seconds(5),
+      // Where one of two sides is sure to have a quorum, its nodes are cut off from each other too: three nodes split three ways.
+      otherwise: partition({ nodes: tooMany }),
+      // Only where a single node is a quorum, there is no side without one.
       ifPossible: true,
       judgedBy: ['refuses-without-quorum'],
     }),

@@ -20,14 +20,14 @@ export const failureDuringConsensus = experiment({
   harmMs: seconds(7),
   timeline: [
     // Each stops itself at the very step: what it depends on is stored, and nothing of it is sent yet.
-    when('proposed', proposer, { afterMs: seconds(0.2), lastsMs, orAtOnce: true }),
-    when('vote', voter, { where: { kind: 'notarize' }, afterMs: seconds(1.1), lastsMs, orAtOnce: true }),
-    when('proposal-half-sent', proposer, { afterMs: seconds(2), lastsMs, orAtOnce: true }),
-    when('certificate', proposer, { where: { kind: 'notarize' }, afterMs: seconds(2.9), lastsMs, orAtOnce: true }),
-    when('certificate', voter, { where: { kind: 'notarize' }, afterMs: seconds(3.8), lastsMs, orAtOnce: true }),
-    when('vote', voter, { where: { kind: 'finalize' }, afterMs: seconds(4.7), lastsMs, orAtOnce: true }),
-    when('finalized', proposer, { afterMs: seconds(5.6), lastsMs, orAtOnce: true }),
-    when('finalized', voter, { afterMs: seconds(6.5), lastsMs, orAtOnce: true }),
+    when('proposed', proposer, { afterMs: seconds(0.2), lastsMs }),
+    when('vote', voter, { where: { kind: 'notarize' }, afterMs: seconds(1.1), lastsMs }),
+    when('proposal-half-sent', proposer, { afterMs: seconds(2), lastsMs }),
+    when('certificate', proposer, { where: { kind: 'notarize' }, afterMs: seconds(2.9), lastsMs }),
+    when('certificate', voter, { where: { kind: 'notarize' }, afterMs: seconds(3.8), lastsMs }),
+    when('vote', voter, { where: { kind: 'finalize' }, afterMs: seconds(4.7), lastsMs }),
+    when('finalized', proposer, { afterMs: seconds(5.6), lastsMs }),
+    when('finalized', voter, { afterMs: seconds(6.5), lastsMs }),
   ],
   recovery: { withinMs: seconds(10) },
   checks: [

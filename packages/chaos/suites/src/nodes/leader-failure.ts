@@ -5,7 +5,7 @@ import { registerSafety } from '../register-safety.ts';
 export const leaderFailure = experiment({
   name: 'nodes/leader-failure',
   question:
-    'Does the cluster keep every acknowledged write when it loses its leader in mid-proposal, and then the next one?',
+    'Does the cluster keep every acknowledged write when it loses its leader under load, and then the next one?',
   expectation: 'Another node leads within three seconds each time, and no acknowledged write is lost.',
   about: 'leader',
 

@@ -9,6 +9,7 @@ export const multipleFailures = experiment({
   about: 'peers',
 
   cluster: { nodes: 7 },
+  needsEveryVictim: true,
   workload: register({ keys: 3, ratePerSecond: 50 }),
   baselineMs: seconds(1),
   harmMs: seconds(3.6),

@@ -39,5 +39,5 @@ export const partialFailure = experiment({
     recovered({ withinMs: seconds(3) }),
     completedOperations({ atLeast: 50, phase: 'harm' }),
   ],
-  answeredBy: ['linearizable', 'no-lost-writes'],
+  answeredBy: ['linearizable', 'no-lost-writes', 'degrades-at-most'],
 });

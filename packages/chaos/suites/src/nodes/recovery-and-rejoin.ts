@@ -23,12 +23,10 @@ export const recoveryAndRejoin = experiment({
     when('proposal-half-sent', restart({ nodes: 'leader' }), {
       afterMs: seconds(3.8),
       lastsMs: seconds(0.5),
-      orAtOnce: true,
     }),
     when('proposal-half-sent', restart({ nodes: 'leader' }), {
       afterMs: seconds(4.8),
       lastsMs: seconds(0.5),
-      orAtOnce: true,
     }),
     at(seconds(5.8), damageLog({ nodes: anyNode, how: 'tear' }), { lastsMs: seconds(0.4), ifPossible: true }),
     at(seconds(6.8), damageLog({ nodes: anyNode, how: 'flip' }), { lastsMs: seconds(0.4), ifPossible: true }),
@@ -42,5 +40,5 @@ export const recoveryAndRejoin = experiment({
     recovered({ withinMs: seconds(3) }),
     completedOperations({ atLeast: 50, phase: 'harm' }),
   ],
-  answeredBy: ['linearizable', 'no-lost-writes'],
+  answeredBy: ['linearizable', 'no-lost-writes', 'consistent-votes', 'votes-again'],
 });

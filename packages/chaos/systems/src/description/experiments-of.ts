@@ -54,8 +54,12 @@ function withoutOthers(experiment: Experiment, { size, attached, tolerance }: Ow
   const nodes = attached?.nodes ?? size ?? experiment.cluster.nodes;
   if (tolerance(nodes) > 0) return experiment;
   const why = 'it promises to serve with all its nodes only';
+  const needed = experiment.checks.find(({ name, timing }) => timing === true && experiment.answeredBy?.includes(name));
   return {
     ...experiment,
+    ...(needed && {
+      notPromised: `Its question is answered by the check "${needed.name}", and ${why}. It runs where "tolerates" is 1 or more.`,
+    }),
     beyondTolerance: experiment.beyondTolerance ?? { nodes, why: `${why}: what it has afterwards is the question` },
     checks: experiment.checks.filter(({ timing }) => timing !== true),
     leftOut: [
@@ -69,6 +73,6 @@ function withoutOthers(experiment: Experiment, { size, attached, tolerance }: Ow
 function within(workload: Workload, operations: readonly string[]): Workload {
   const { name, options = {} } = workload;
   const mix = options.mix as Readonly<Record<'read' | 'write' | 'cas', number>> | undefined;
-  if (name !== 'register' || mix === undefined || operations.includes('cas')) return workload;
+  if (name !== 'register' || mix === undefined || mix.cas === 0 || operations.includes('cas')) return workload;
   return register({ ...options, mix: { read: mix.read, write: mix.write + mix.cas, cas: 0 } });
 }

@@ -16,6 +16,7 @@ import {
   type Target,
   type Workload,
 } from '@qflow/core';
+import { clamp } from 'es-toolkit/math';
 import { needingSnapshots } from './loads.ts';
 
 /** The changes that let another system answer a built-in experiment, or null where it stays as written. */
@@ -42,6 +43,32 @@ function racingSpenders(): Workload {
   };
 }
 
+/** The size of a value, which is large unless the rate is. */
+const valueSizes = { leastBytes: 1_000, mostBytes: 60_000 };
+
+/** A load of large values that writes about so many bytes a second at the target's rate, with the exact figure. */
+function bulkWrites(target: Target, wantedBytesPerSecond: number): { workload: Workload; bytesPerSecond: number } {
+  const ratePerSecond = target.ratePerSecond ?? 25;
+  const writesPerSecond = ratePerSecond / 2;
+  const { leastBytes, mostBytes } = valueSizes;
+  const valueBytes = clamp(Math.round(wantedBytesPerSecond / writesPerSecond), leastBytes, mostBytes);
+  const workload = register({
+    keys: 3,
+    ratePerSecond,
+    valueBytes,
+    mix: { read: 1, write: 1, cas: 0 },
+    timeoutMs: 4_000,
+  });
+  // At a lower rate the links would have room.
+  return { workload: { ...workload, isRateStated: true }, bytesPerSecond: valueBytes * writesPerSecond };
+}
+
+const bulkChecks = () => [
+  linearizable({ budget: { steps: 10e6 } }),
+  noLostWrites(),
+  completedOperations({ atLeast: 100, phase: 'harm' }),
+];
+
 function threeRegions(size: number): Partial<Experiment> {
   const nodes = { names: clusterNodesOf({}, size).map(({ name }) => name) };
   const regions = [2, 1, 0].map((extra) => Math.floor((size + extra) / 3));
@@ -51,9 +78,9 @@ function threeRegions(size: number): Partial<Experiment> {
     beyondTolerance: { nodes: size, why: 'no region has a quorum by itself' },
     timeline: [
       at(seconds(0.2), latency({ nodes, shape: { regions }, delayMs: 25, jitterMs: 5 })),
-      at(seconds(2), cut([0, 2], [1, 2]), { lastsMs: seconds(6) }),
-      at(seconds(9), cut([1, 2]), { lastsMs: seconds(3) }),
-      at(seconds(13.5), cut([0, 1], [0, 2], [1, 2]), { lastsMs: seconds(3) }),
+      at(seconds(2), cut([0, 2], [1, 2]), { lastsMs: seconds(6), outlastsFailover: true }),
+      at(seconds(9), cut([1, 2]), { lastsMs: seconds(3), outlastsFailover: true }),
+      at(seconds(13.5), cut([0, 1], [0, 2], [1, 2]), { lastsMs: seconds(3), outlastsFailover: true }),
     ],
     answeredBy: [...answeredBy, 'serves-within-tolerance', 'refuses-without-quorum'],
   };
@@ -97,27 +124,31 @@ export const counterparts: Readonly<Record<string, Counterpart>> = {
           ],
         },
 
-  'resources/bandwidth-exhaustion': () => ({
-    question: 'Can nodes still agree while a restarted node catches up over narrow links?',
-    expectation: 'The cluster goes on serving, stays linearizable, and the node catches up.',
-    // Writes take half of a link, so the backlog fills it for about as long as the node was down.
-    workload: register({
-      keys: 3,
-      ratePerSecond: 25,
-      valueBytes: 8_000,
-      mix: { read: 1, write: 1, cas: 0 },
-      timeoutMs: 4_000,
-    }),
-    baselineMs: seconds(2),
-    timeline: [
-      at(seconds(0.2), bandwidth({ nodes: 'all', bytesPerSecond: 200_000 })),
-      at(seconds(2), crash({ nodes: { role: 'any', count: 1 } }), { lastsMs: seconds(3) }),
-    ],
-    checks: [
-      linearizable({ budget: { steps: 10e6 } }),
-      noLostWrites(),
-      completedOperations({ atLeast: 100, phase: 'harm' }),
-    ],
-    answeredBy,
-  }),
+  'network/congestion'(target) {
+    const { workload, bytesPerSecond } = bulkWrites(target, 256_000);
+    return {
+      expectation: 'Writes take all of a link. The cluster goes on serving, and stays linearizable.',
+      workload,
+      timeline: [at(seconds(0.2), bandwidth({ nodes: 'all', bytesPerSecond }), { lastsMs: seconds(14) })],
+      checks: bulkChecks(),
+      answeredBy,
+    };
+  },
+
+  'resources/bandwidth-exhaustion'(target) {
+    const { workload, bytesPerSecond } = bulkWrites(target, 100_000);
+    return {
+      question: 'Can nodes still agree while a restarted node catches up over narrow links?',
+      expectation: 'The cluster goes on serving, stays linearizable, and the node catches up.',
+      workload,
+      baselineMs: seconds(2),
+      timeline: [
+        // Writes take half of a link, so the backlog fills it for about as long as the node was down.
+        at(seconds(0.2), bandwidth({ nodes: 'all', bytesPerSecond: 2 * bytesPerSecond })),
+        at(seconds(2), crash({ nodes: { role: 'any', count: 1 } }), { lastsMs: seconds(3) }),
+      ],
+      checks: bulkChecks(),
+      answeredBy,
+    };
+  },
 };

@@ -4,6 +4,7 @@ import type { Healing, HealingScope } from '../../cluster/healing.ts';
 import type { Opportunity } from '../../experiment/schedule.ts';
 import { describeFault } from '../../faults/describe.ts';
 import type { Fault } from '../../faults/fault.ts';
+import type { Interval } from '../../metrics/measured.ts';
 import { type FaultRecord, faultRecordSchema } from '../../result/result.ts';
 
 /** One injection from the moment it is planned: what was asked, what was done, what was proved. */
@@ -15,6 +16,8 @@ export interface Injection {
   victims: readonly ClusterNode[];
   /** Names of those that count as harmed by it: its victims, or whom its cuts keep from every quorum. */
   harmed: readonly string[];
+  /** The other faults that kept its victims down when it came. */
+  downBy: readonly Injection[];
   /** The node that wrote the log line which it waited for. */
   loggedBy?: ClusterNode | undefined;
   /** What the fault captured when it was injected. */
@@ -41,6 +44,7 @@ export const planned = (opportunity: Opportunity, scope: HealingScope): Injectio
   stop: letsVictimsRun(opportunity.entry.fault) ? scope.scope() : scope,
   victims: [],
   harmed: [],
+  downBy: [],
   captured: null,
   state: 'planned',
   injectedAtMs: null,
@@ -103,6 +107,12 @@ export function recordOf(injection: Injection, cluster: Cluster): FaultRecord {
     healed,
   };
 }
+
+/** The time of each fault that was injected, up to the end of its removal. */
+export const faultIntervals = (records: readonly FaultRecord[], nowMs: number): readonly Interval[] =>
+  records.flatMap(({ injectedAtMs, healedAtMs }) =>
+    injectedAtMs === null ? [] : { fromMs: injectedAtMs, toMs: healedAtMs ?? nowMs, isOver: healedAtMs !== null },
+  );
 
 /** Under these a new connection comes to nothing, or a sidecar ends with its counters. */
 const outages: readonly string[] = ['processes.restart', 'links.refuse', 'links.cut'];

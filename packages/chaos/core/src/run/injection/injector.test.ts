@@ -34,7 +34,10 @@ interface World {
   run(...timeline: TimelineEntry[]): Promise<void>;
 }
 
-function world(flaws: Flaws = {}, size = 7, injectWithinMs = 1_000): World {
+/** The world of a generated scenario, whose faults wait for each other. */
+const generatedWorld = (flaws: Flaws = {}, size = 7): World => world(flaws, size, 1_000, true);
+
+function world(flaws: Flaws = {}, size = 7, injectWithinMs = 1_000, waitsForNodes = false): World {
   const registered: Registered[] = [];
   const clock = virtualClock();
   const history = recordHistory();
@@ -55,6 +58,7 @@ function world(flaws: Flaws = {}, size = 7, injectWithinMs = 1_000): World {
     history,
     radius: { experiment: { name: 'nodes/test' } },
     random: cluster.random.stream('selection'),
+    waitsForNodes,
     sinceStartMs: () => clock.nowNs() / 1e6,
     bounds: { armedWithinMs: 2_000, injectWithinMs, proveWithinMs: 1_000, roomWithinMs: 2_000 },
   });
@@ -246,7 +250,7 @@ test('a node is not harmed anew before it is seen healed', async () => {
 
   await run(
     at(0, slowlySeen, { lastsMs: 100, label: 'first' }),
-    at(50, pause({ nodes: { sameAs: 'first' } }), { lastsMs: 2_000 }),
+    at(100, pause({ nodes: { sameAs: 'first' } }), { lastsMs: 2_000 }),
   );
 
   expect(injector.records()).toMatchObject(Array(2).fill({ proof: { proved: true }, healed: { proved: true } }));
@@ -345,8 +349,8 @@ test('chooses others when those that are armed do not get to the event', async (
   expect(second?.nodes).not.toEqual(['n2']);
 });
 
-test('waits for the node that it is to hit again, until that is back', async () => {
-  const { run, injector } = world();
+test('in a generated scenario, waits for the node that it is to hit again, until that is back', async () => {
+  const { run, injector } = generatedWorld();
   await run(
     at(0, crash({ nodes: anyNode }), { label: 'first', lastsMs: 300 }),
     at(50, crash({ nodes: { sameAs: 'first' } }), { lastsMs: 50 }),
@@ -370,7 +374,7 @@ test('waits until a node that it is to hit has not only begun to start, but is b
 });
 
 test('does not come to the node of another fault when a third one has that by then', async () => {
-  const { run, injector } = world({}, 4);
+  const { run, injector } = generatedWorld({}, 4);
   await run(
     at(0, pause({ nodes: { names: ['n1'] } }), { label: 'first', lastsMs: 100 }),
     at(200, pause({ nodes: { names: ['n1'] } }), { lastsMs: 300 }),
@@ -382,7 +386,7 @@ test('does not come to the node of another fault when a third one has that by th
 });
 
 test('kills no node that runs again under another fault, whose healing would start it', async () => {
-  const { run, injector } = world({ acceptsDamage: true }, 4);
+  const { run, injector } = generatedWorld({ acceptsDamage: true }, 4);
   await run(
     at(0, damageLog({ nodes: anyNode, how: 'flip' }), { label: 'first', lastsMs: 800 }),
     at(300, wipe({ nodes: { sameAs: 'first' } }), { lastsMs: 1_000 }),
@@ -390,6 +394,27 @@ test('kills no node that runs again under another fault, whose healing would sta
 
   const [first, second] = injector.records();
   expect(second?.injectedAtMs).toBeGreaterThanOrEqual(first?.healedAtMs ?? Number.POSITIVE_INFINITY);
+});
+
+test('gives up a fault that is due on a node which another one is meant to keep down', async () => {
+  const { run, injector } = world();
+  const nodes = { names: ['n1'] };
+  await run(at(0, crash({ nodes }), { lastsMs: 1_000 }), at(500, pause({ nodes }), { lastsMs: 50 }));
+
+  expect(injector.records()[1]).toMatchObject({
+    injectedAtMs: null,
+    proof: { proved: false, reason: expect.stringContaining('it missed its time') },
+  });
+});
+
+test('wipes the disk of a node that is down at its time, and leaves the restart to the crash', async () => {
+  const { run, injector } = world();
+  const nodes = { names: ['n1'] };
+  await run(at(0, crash({ nodes }), { lastsMs: 1_000 }), at(500, wipe({ nodes }), { lastsMs: 50 }));
+
+  const [crashed, wiped] = injector.records();
+  expect(wiped).toMatchObject({ injectedAtMs: 500, proof: { proved: true }, healed: { proved: true } });
+  expect(wiped!.removalAtMs).toBeGreaterThanOrEqual(crashed!.healedAtMs!);
 });
 
 test('does not hold up later faults for a node that is down to the end', async () => {
@@ -401,7 +426,7 @@ test('does not hold up later faults for a node that is down to the end', async (
   );
 
   expect(injector.records().slice(1)).toMatchObject([
-    { reason: 'n1 is down by another fault, which lasts to the end' },
+    { reason: 'it missed its time, at which n1 is down by "crash"; give it another time or node' },
     { injectedAtMs: 700, proof: { proved: true } },
   ]);
 });

@@ -13,7 +13,7 @@ import { armStops, triesOf } from './armed-stop.ts';
 import { type Injection, planned, recordOf, sharesLimit } from './injection.ts';
 import { lapseWatcher } from './lapse.ts';
 import { awaitLogLine } from './log-trigger.ts';
-import { type Pace, PacedClock } from './pace.ts';
+import { type Pace, PacedClock, type Waits } from './pace.ts';
 import { seenRunning } from './seen-running.ts';
 import { soundProof } from './sound-proof.ts';
 import { Victims, type VictimsBounds, type VictimsOptions } from './victims.ts';
@@ -56,6 +56,8 @@ export class FailureInjector {
   readonly #injections: Injection[] = [];
   /** These may still take effect after their undo has run, so each confirms its own removal. */
   readonly #underWay = new Set<Injection>();
+  /** Each settles when its fault is given up, or has had its own time. */
+  readonly #following = new Map<Injection, Promise<void>>();
   readonly #victims: Victims;
   #over = false;
 
@@ -73,7 +75,6 @@ export class FailureInjector {
     this.#injections.push(...injections);
     const { clock } = this.#options.cluster;
     const startMs = clock.nowNs() / 1e6;
-    const following: Promise<void>[] = [];
     const paced = pace && new PacedClock(clock, pace);
     const inTurn = injections.toSorted((one, other) => one.opportunity.atMs - other.opportunity.atMs);
     // One waits at a time: each that waits listens for the end of the run.
@@ -83,8 +84,8 @@ export class FailureInjector {
       if (paced !== undefined) await paced.reach(injection.opportunity.atMs, signal).catch(() => undefined);
       else if (earlyMs > 0) await clock.sleep(earlyMs, signal).catch(() => undefined);
       const followed =
-        paced?.follow(injection, (hold) => this.#follow(injection, signal, hold)) ?? this.#follow(injection, signal);
-      following.push(followed);
+        paced?.follow(injection, (waits) => this.#follow(injection, signal, waits)) ?? this.#follow(injection, signal);
+      this.#following.set(injection, followed);
       if (!schedule.isOneByOne) continue;
       await followed;
       const next = inTurn[inTurn.indexOf(injection) + 1];
@@ -92,7 +93,7 @@ export class FailureInjector {
         await untilAcceptQueueIsEmpty(this.#options.cluster, injection, this.#bounds.roomWithinMs, signal);
       }
     }
-    await Promise.all(following);
+    await Promise.all(inTurn.map((injection) => this.#following.get(injection)));
     if (paced !== undefined) await paced.reach(schedule.harmMs, signal).catch(() => undefined);
   }
 
@@ -130,17 +131,21 @@ export class FailureInjector {
       .map((one) => recordOf(one, this.#options.cluster));
   }
 
-  async #follow(injection: Injection, signal: AbortSignal, hold?: () => Promise<void>): Promise<void> {
+  async #follow(injection: Injection, signal: AbortSignal, waits?: Waits): Promise<void> {
     const { lastsMs, leftOut } = injection.opportunity;
     if (leftOut !== null) return;
     try {
       signal.throwIfAborted();
-      await this.#attempt(injection, signal);
-      if (hold !== undefined) await hold();
-      if (injection.state === 'injected' && lastsMs !== null) {
-        await this.#options.cluster.clock.sleep(lastsMs, signal);
-        await this.#heal(injection);
-      }
+      await this.#attempt(injection, signal, waits);
+      if (waits !== undefined) await waits.forSystem();
+      // Its removal would start a node that another fault keeps down.
+      const others = injection.opportunity.entry.fault.needs.includes('processes.restart') ? injection.downBy : [];
+      const lastsToTheEnd = lastsMs === null || others.some(({ opportunity }) => opportunity.lastsMs === null);
+      if (injection.state !== 'injected' || lastsToTheEnd) return;
+      await this.#options.cluster.clock.sleep(lastsMs, signal);
+      if (waits !== undefined) await waits.forOthers(signal);
+      for (const other of others) await this.#following.get(other);
+      await this.#heal(injection);
     } catch (thrown) {
       // Cut short from outside: whatever was begun is healed with the whole run.
       if (injection.state === 'planned')
@@ -149,7 +154,7 @@ export class FailureInjector {
   }
 
   /** From the choice of victims to the proof. @throws what kept it from being injected */
-  async #attempt(injection: Injection, signal: AbortSignal): Promise<void> {
+  async #attempt(injection: Injection, signal: AbortSignal, waits?: Waits): Promise<void> {
     const { cluster } = this.#options;
     const { entry } = injection.opportunity;
     if (entry.onLog !== undefined) injection.loggedBy = await awaitLogLine(cluster, entry.onLog, signal);
@@ -159,6 +164,7 @@ export class FailureInjector {
     for (let left = tries; ; left--) {
       injection.victims = await this.#victims.admitted(injection, signal);
       this.#victims.awaits(injection, true);
+      waits?.onAdmitted();
       try {
         if ('when' in entry.starts) {
           const withinMs = orWithinMs ?? this.#bounds.armedWithinMs / tries;

@@ -5,7 +5,7 @@ import { select, TooFewLeft } from '../../cluster/select.ts';
 import { servicesOf } from '../../cluster/services.ts';
 import { belongTogether } from '../../experiment/belong-together.ts';
 import { cutOff } from '../../experiment/cut-off-nodes.ts';
-import type { TimelineEntry } from '../../experiment/timeline.ts';
+import { plannedEndMs } from '../../experiment/schedule.ts';
 import { HarmForbidden, spare } from '../../safety/admission.ts';
 import { admitByService, BlastRadiusExceeded, besideOthers, type Radius } from '../../safety/gate.ts';
 import { isByName, NodeIsAwaited } from './armed-stop.ts';
@@ -22,6 +22,8 @@ export interface VictimsOptions {
   readonly random: Random;
   /** Names of nodes that nothing may harm. */
   readonly protectedNodes?: readonly string[];
+  /** The times of a generated scenario mean nothing, so its faults wait for a node for as long as another fault has it. */
+  readonly waitsForNodes?: boolean;
   /** Why nothing of this cluster may be harmed now, or null. */
   forbidden?(): Promise<string | null>;
 }
@@ -134,7 +136,7 @@ export class Victims {
     const cuts = fault.cuts?.(cluster, victims);
     const own = cuts === undefined ? victims : [];
     const isArmed = 'when' in entry.starts;
-    if (isByName(fault.nodes)) await this.#waitsForNobody(isArmed ? victims : own, entry);
+    if (isByName(fault.nodes)) await this.#waitsForNobody(isArmed ? victims : own, injection);
     const returning = await this.#returning.names(new Set([...stopped, ...this.#harmed.keys()]), this.#cuts.size > 0);
     const isAlone = stopped.length + this.#harmed.size + returning.length + this.#cuts.size === 0;
     // No await between the count and the reservation: two entries that start together see each other.
@@ -159,23 +161,39 @@ export class Victims {
     return victims;
   }
 
-  /** @throws NodeIsAwaited where a victim is just being harmed by another fault, or is away by one and will be back */
-  async #waitsForNobody(victims: readonly ClusterNode[], entry: TimelineEntry): Promise<void> {
-    const { processes } = this.#options.cluster;
+  /**
+   * A fault waits for a node whose earlier fault is late to end. It is given up where that fault was meant to last, since the timeline
+   * would no longer be the one that was written.
+   * @throws NodeIsAwaited where a victim is just being harmed by another fault, or is away by one and will be back
+   */
+  async #waitsForNobody(victims: readonly ClusterNode[], injection: Injection): Promise<void> {
+    const { cluster, waitsForNodes = false } = this.#options;
+    const { entry, atMs } = injection.opportunity;
+    const downBy = new Set<Injection>();
     for (const node of victims) {
       const others = this.#harmed.get(node.name) ?? [];
-      const state = others.length > 0 ? await processes?.state(node) : undefined;
-      // All later faults would wait in vain behind this one, until the run's deadline.
-      const isGoneForGood = state === 'gone' && others.some(({ opportunity }) => opportunity.lastsMs === null);
-      if (isGoneForGood && !this.#awaited.has(node.name)) {
-        throw new Error(`${node.name} is down by another fault, which lasts to the end`);
+      const state = others.length > 0 ? await cluster.processes?.state(node) : undefined;
+      if (this.#awaited.has(node.name)) throw new NodeIsAwaited(node.name);
+      const lasting = others.filter(
+        ({ opportunity, isEnding }) =>
+          opportunity.lastsMs === null || (!waitsForNodes && !isEnding && plannedEndMs(opportunity) > atMs),
+      );
+      const killers = lasting.filter(({ opportunity }) => opportunity.entry.fault.needs.includes('processes.restart'));
+      if (state === 'gone' && killers.length > 0 && entry.fault.needsNoProcess === true && !waitsForNodes) {
+        for (const killer of killers) downBy.add(killer);
+        continue;
       }
       // A node that stands still gets to no event, and would look as if it had.
       const isAway = state === 'gone' || (state === 'paused' && 'when' in entry.starts);
-      // It comes late, and another fault has the node by now. Each would undo the other's harm.
+      // Each of the two would undo the harm of the other.
       const isAnothers = others.some((other) => !belongTogether(other.opportunity.entry, entry));
-      if (isAway || isAnothers || this.#awaited.has(node.name)) throw new NodeIsAwaited(node.name);
+      if (!isAway && !isAnothers) continue;
+      const [holder] = waitsForNodes && state !== 'gone' ? [] : [...killers, ...lasting];
+      if (holder === undefined) throw new NodeIsAwaited(node.name);
+      const how = `${state === 'gone' ? 'down' : 'held'} by "${holder.opportunity.entry.fault.name}"`;
+      throw new Error(`it missed its time, at which ${node.name} is ${how}; give it another time or node`);
     }
+    injection.downBy = [...downBy];
   }
 
   /** Nodes that do not run, whoever's doing it is. A node whose state cannot be seen counts as down. */

@@ -8,14 +8,22 @@ import {
 } from '@qflow/checkers';
 import { serversOf } from '../../cluster/services.ts';
 import { hasQueuedWrites } from '../../experiment/terms.ts';
+import { groupBy } from '../../groups.ts';
 import type { Stage } from '../stage.ts';
 import { workloadRunOf } from './application.ts';
 import { readAll } from './final-reads.ts';
 import { type Look, untilAtRest } from './rest.ts';
 
 export type Convergence =
-  /** `readAtNs`: the start of the first pass that showed everything. `isBacklog`: a queue, and no replica, may have been late. */
-  | { readonly readAtNs: number; readonly isAtOnce: boolean; readonly isBacklog: boolean }
+  | {
+      /** The start of the first pass that showed everything. */
+      readonly readAtNs: number;
+      readonly isAtOnce: boolean;
+      /** The longest time for which a write was seen to be missing, since its acknowledgement and the removal of the fault. */
+      readonly lagMs: number;
+      /** A queue, and no replica, may have been late. */
+      readonly isBacklog: boolean;
+    }
   /** The system is at rest, and the final reads will fail for this reason. */
   | { readonly missing: string };
 
@@ -30,7 +38,7 @@ export const rehearsesFinalReads = ({ experiment: { terms, workload }, cluster }
  * Rehearses the final reads until they would pass, or the system has come to rest: a write that waits in a queue is late, and
  * not lost. A system with a promise of time gets that time in any case. @throws Error where the system does not come to rest
  */
-export async function convergence(stage: Stage, deadlineNs: number): Promise<Convergence> {
+export async function convergence(stage: Stage, deadlineNs: number, removalNs: number): Promise<Convergence> {
   const { history, cluster, experiment } = stage;
   const { consistency, withinMs } = experiment.terms?.promises ?? {};
   const isEventual = consistency === 'eventual';
@@ -38,6 +46,7 @@ export async function convergence(stage: Stage, deadlineNs: number): Promise<Con
   const checkers = [noLostWrites(), noLostElements(), ...(isEventual ? [eventuallyConsistent()] : [])];
   let passes = 0;
   let readAtNs = 0;
+  let lagMs = 0;
   let missing: string | undefined;
 
   const { state } = await untilAtRest(workloadRunOf(stage), notBeforeNs, async () => {
@@ -50,7 +59,9 @@ export async function convergence(stage: Stage, deadlineNs: number): Promise<Con
       .events.toSpliced(index, 0, { type: 'phase', phase: FINAL_READS, index, time: readAtNs });
     const [failure] = checkers.map((one) => one.check({ events })).filter((found) => found.verdict === 'fail');
     missing = failure?.reason;
-    return failure === undefined ? { open: 0, states: [] } : lookAt({ events });
+    if (failure === undefined) return { open: 0, states: [] };
+    lagMs = Math.max(lagMs, (readAtNs - Math.max(removalNs, oldestMissingNs({ events }))) / 1e6);
+    return lookAt({ events });
   });
   if (state === 'moving') {
     throw new Error(
@@ -59,7 +70,29 @@ export async function convergence(stage: Stage, deadlineNs: number): Promise<Con
   }
   if (missing !== undefined) return { missing };
   const isBacklog = !isEventual || serversOf(cluster).length === 1 || hasQueuedWrites(history.soFar());
-  return { readAtNs, isAtOnce: passes === 1, isBacklog };
+  return { readAtNs, isAtOnce: passes === 1, lagMs, isBacklog };
+}
+
+/** The acknowledgement of the oldest write that a final read does not reflect; infinite without one. */
+function oldestMissingNs(history: History): number {
+  const served = operations(history).filter(({ outcome }) => outcome === 'ok');
+  const writesTo = groupBy(
+    served.filter(({ f }) => f === 'add' || f === 'write'),
+    ({ key }) => key,
+  );
+  let oldestNs = Infinity;
+  for (const { key, result } of served.filter(({ phase }) => phase === FINAL_READS)) {
+    const writes = writesTo.get(key) ?? [];
+    const shown = new Set([result].flat());
+    // A register reflects every write that began before the write of its value had ended.
+    const source = writes.find(({ f, value }) => f === 'write' && shown.has(value));
+    const reflectedNs = source?.completion?.time ?? (result === null ? -Infinity : Infinity);
+    for (const { f, value, invocation, completion } of writes) {
+      const isMissing = f === 'add' ? !shown.has(value) : invocation.time > reflectedNs;
+      if (isMissing) oldestNs = Math.min(oldestNs, completion!.time);
+    }
+  }
+  return oldestNs;
 }
 
 function lookAt(history: History): Look {

@@ -7,6 +7,7 @@ import { needsOf } from '../../experiment/define.ts';
 import type { Experiment } from '../../experiment/experiment.ts';
 import { fuseDisksOf } from '../../experiment/fuse-disks.ts';
 import { extended } from '../../experiment/offer.ts';
+import { roundsOf } from '../../experiment/rounds.ts';
 import { scheduleOf } from '../../experiment/schedule.ts';
 import type { Probe } from '../../experiment/stop-condition.ts';
 import type { RecordedHistory } from '../../history/record.ts';
@@ -24,6 +25,7 @@ import { withCommands } from '../injection/with-commands.ts';
 import type { ExperimentPlace } from '../place.ts';
 import { whileItRuns } from '../run-clock.ts';
 import { ExperimentOver, type PhaseName, type Stage } from '../stage.ts';
+import { isDrawnWorld } from '../verdict/findings.ts';
 import { withTimedSignals } from './application.ts';
 import { callHook } from './hooks.ts';
 import { tellHoldings } from './tell-holdings.ts';
@@ -67,7 +69,7 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
     size: experiment.cluster.nodes,
     ...(experiment.cluster.conditions === undefined ? {} : { conditions: experiment.cluster.conditions }),
     seed,
-    harmMs: settings.duration ?? experiment.harmMs,
+    harmMs: roundsOf(experiment, settings).windowMs,
     fuseDisks: fuseDisksOf(experiment, target),
     needs: needsOf(experiment),
     ...(experiment.cases && { tapsCalls: true }),
@@ -117,6 +119,7 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
     clock: cluster.clock,
     undo: (undo, lifted) => cluster.undo(undo, lifted),
   });
+  const sinceStartMs = (): number => (cluster.clock.nowNs() - history.startNs()) / 1e6;
   const stage: Stage = {
     experiment,
     settings,
@@ -141,7 +144,8 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
       random: cluster.random.stream('selection'),
       protectedNodes: rules.protectedNodes,
       forbidden: () => forbidden(rules, target, experiment.cluster.nodes),
-      sinceStartMs: () => (cluster.clock.nowNs() - history.startNs()) / 1e6,
+      sinceStartMs,
+      waitsForNodes: experiment.isSwarm === true || isDrawnWorld(experiment),
       onStage(description, reached) {
         if (stage.phase.name !== 'heal') stage.phase.progressedAtMs = cluster.clock.nowNs() / 1e6;
         onProgress({ kind: 'fault', id: experiment.name, description, stage: reached });
@@ -171,9 +175,13 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
     readable: [],
     others: new Map(),
     failovers: [],
+    recoveries: new Map(),
+    nodeOutages: new Map(),
+    restoredAtMs: null,
+    openProbes: [],
     recovery: null,
     liveness: null,
-    phase: { name: 'deploy', lastsMs: 0, progressedAtMs: cluster.clock.nowNs() / 1e6 },
+    phase: { name: 'deploy', lastsMs: 0, startedAtMs: 0, progressedAtMs: cluster.clock.nowNs() / 1e6 },
     phaseEndsAtMs: null,
     onProgress,
     hook: (name, until) => callHook(target.extension?.hooks ?? {}, name, stage, until),
@@ -181,7 +189,8 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
     enter(phase: PhaseName, lastsMs: number | null) {
       cut.signal.throwIfAborted();
       history.phase(phase);
-      stage.phase = { name: phase, lastsMs: lastsMs ?? 0, progressedAtMs: cluster.clock.nowNs() / 1e6 };
+      const progressedAtMs = cluster.clock.nowNs() / 1e6;
+      stage.phase = { name: phase, lastsMs: lastsMs ?? 0, startedAtMs: sinceStartMs(), progressedAtMs };
       stage.phaseEndsAtMs = lastsMs === null ? null : cluster.clock.nowNs() / 1e6 + lastsMs;
       onProgress({ kind: 'phase', id: experiment.name, phase, leftMs: lastsMs });
     },

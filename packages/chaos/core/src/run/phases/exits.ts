@@ -3,6 +3,7 @@ import { idOfExit } from '../../result/causes.ts';
 import type { Stage } from '../stage.ts';
 import { acceptedIn } from '../verdict/accepted.ts';
 import { FailedForGood } from '../verdict/failed-for-good.ts';
+import { runMs } from './steady-service.ts';
 
 const POLL_MS = 500;
 
@@ -14,8 +15,13 @@ function acceptsExits(stage: Stage): boolean {
   );
 }
 
-/** Whether the removal of the faults also starts the nodes that have exited by themselves. */
-export const restartsExited = (stage: Stage): boolean => stage.experiment.allowsExits === true || acceptsExits(stage);
+/** Starts the nodes that have exited by themselves, where the experiment or the user allows exits. */
+export async function restartExited(stage: Stage): Promise<void> {
+  const { experiment, supervisor, history } = stage;
+  if (experiment.allowsExits !== true && !acceptsExits(stage)) return;
+  await supervisor.restartExited();
+  if (supervisor.unexpectedExits(history.soFar()).length > 0) stage.restoredAtMs = runMs(stage);
+}
 
 /**
  * Ends an application's experiment once a process has exited: each later wait would only run into its bound. Where the user

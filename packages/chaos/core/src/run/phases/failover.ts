@@ -1,13 +1,12 @@
-import { onlyReads } from '../../cluster/client.ts';
 import type { ClusterNode } from '../../cluster/cluster.ts';
 import type { Promises } from '../../cluster/promises.ts';
 import { leaderOf } from '../../cluster/select.ts';
-import { failoverWaitMs } from '../../experiment/terms.ts';
+import { failoverWaitMs, reactionMs } from '../../experiment/terms.ts';
 import type { Injection } from '../injection/injection.ts';
 import type { Pace } from '../injection/pace.ts';
 import type { Failover, Stage } from '../stage.ts';
-import { errorsExcusedForMs, isPrompt, mayLoseLeader } from './excuse.ts';
 import { isAcknowledgedWrite, type Request, requestsFromNow } from './requests.ts';
+import { servesAgain } from './steady-service.ts';
 
 const POLL_MS = 100;
 const OBSERVE_WITHIN_MS = 500;
@@ -23,23 +22,12 @@ export function paceOf(stage: Stage, promises: Promises): Pace {
       stage.failovers.push(failover);
       isStuck = failover.missing !== null;
     },
+    async reaction(hasMs) {
+      const leftMs = reactionMs(stage.experiment.terms ?? {}) - hasMs;
+      if (!isStuck && leftMs > 0) await stage.cluster.clock.sleep(leftMs, stage.cut.signal);
+    },
     async service() {
-      if (isStuck) return;
-      const requests = requestsFromNow(stage.history);
-      const { withinMs } = stage.experiment.recovery;
-      const { isReadOnly, timeoutMs } = stage.experiment.workload;
-      const startMs = nowMs(stage);
-      const servesWithin = (ms: number) => until(stage, startMs + ms, () => requests().some(showsService(stage)));
-      isStuck = !(await servesWithin(withinMs));
-      if (!isStuck) return;
-      const awaited = requests().filter(({ invocation }) => isReadOnly === true || !onlyReads(invocation));
-      const isRefusal =
-        !mayLoseLeader(stage) &&
-        2 * awaited.filter((one) => isPrompt(one, timeoutMs)).length > awaited.length &&
-        !(await servesWithin(await errorsExcusedForMs(stage)));
-      const missing = isReadOnly === true ? 'no read was served' : 'no write was acknowledged';
-      stage.unservedOperation ??= isReadOnly === true ? 'read' : 'write';
-      stage.recovery ??= { isRecovered: false, missing, withinMs, reachedAfterMs: {}, ...(isRefusal && { isRefusal }) };
+      isStuck ||= !(await servesAgain(stage));
     },
   };
 }

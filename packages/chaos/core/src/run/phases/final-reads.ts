@@ -5,6 +5,8 @@ import type { ClusterNode } from '../../cluster/cluster.ts';
 import { serversOf } from '../../cluster/services.ts';
 import { NotStartedAgain, type Stage } from '../stage.ts';
 import { workloadRunOf } from './application.ts';
+import { comesBack } from './late-outage.ts';
+import { requestsFromNow } from './requests.ts';
 import { tellHoldings } from './tell-holdings.ts';
 
 const ATTEMPTS = 3;
@@ -22,11 +24,15 @@ export async function finalReads(stage: Stage): Promise<void> {
     await stage.hook?.('afterIdle');
   }
   if (stage.cluster.fingerprint === undefined) await stage.hook?.('beforeFinalReads');
+  const requests = requestsFromNow(stage.history);
   if (workload.settle !== undefined) {
     const healed = stage.history.soFar().events.findLast((event) => isPhase(event) && event.phase === 'recovery')!;
     await workload.settle(workloadRunOf(stage), healed.time + stage.experiment.recovery.withinMs * 1e6);
   }
-  await readAll(stage, workload.finalReads());
+  const unread = await readAll(stage, workload.finalReads());
+  if (await comesBack(stage, requests())) {
+    await Promise.all(serversOf(stage.cluster).map((node, place) => readAll(stage, unread[place]!, [node])));
+  }
   await tellHoldings(stage);
   if (workload.ownReads !== undefined) {
     await restartAll(stage);

@@ -1,20 +1,17 @@
-import { serversOf } from '../../cluster/services.ts';
 import { conditionsOf } from '../../safety/conditions.ts';
 import { monitor } from '../../safety/monitor.ts';
 import type { Stage } from '../stage.ts';
-import { restartsExited } from './exits.ts';
+import { restartExited } from './exits.ts';
 import { paceOf } from './failover.ts';
-import { runRounds, triesEachAsLeader } from './rounds.ts';
+import { roundsIn, runRounds } from './rounds.ts';
 import { runTimeline, sectionWaitsMs } from './sections.ts';
 import { tellLinks } from './tell-links.ts';
 
 /** The harm window: workload, timeline and monitor side by side. Ends early when the run is cut short. */
 export async function harm(stage: Stage): Promise<void> {
   const { cluster, schedule, experiment, settings, rules, probes, cut } = stage;
-  const harmMs = Math.max(
-    settings.duration ?? 0,
-    schedule.harmMs * (triesEachAsLeader(stage) ? serversOf(cluster).length : 1),
-  );
+  const rounds = roundsIn(stage);
+  const harmMs = rounds.windowMs;
   stage.enter('harm', harmMs);
   const isUnwatched = ({ stop }: { readonly stop: string }): boolean =>
     stage.signals === undefined || stop === 'deadline';
@@ -28,7 +25,7 @@ export async function harm(stage: Stage): Promise<void> {
       probes,
       tally: stage.load!.tally,
       host: stage.host,
-      harmMs: harmMs + sectionWaitsMs(stage) + logWaitsMs,
+      harmMs: harmMs + rounds.least * (sectionWaitsMs(stage) + logWaitsMs),
       onStop: (reason) => cut.abort(reason),
     },
     watching.signal,
@@ -38,7 +35,7 @@ export async function harm(stage: Stage): Promise<void> {
   const loadEnded = endLoadEarly(stage, watching.signal);
   const promises = experiment.terms?.promises ?? (experiment.isPaced || logWaitsMs > 0 ? {} : undefined);
   const pace = promises && paceOf(stage, promises);
-  stage.injecting = harmMs > schedule.harmMs ? runRounds(stage, harmMs, pace) : runTimeline(stage, schedule, pace);
+  stage.injecting = harmMs > schedule.harmMs ? runRounds(stage, rounds, pace) : runTimeline(stage, schedule, pace);
   try {
     await Promise.race([
       Promise.all([stage.injecting, cluster.clock.sleep(schedule.harmMs, cut.signal)]),
@@ -69,7 +66,7 @@ async function endLoadEarly(stage: Stage, signal: AbortSignal): Promise<void> {
 export async function heal(stage: Stage): Promise<void> {
   stage.enter('heal', null);
   await stage.injector.healAll();
-  if (restartsExited(stage)) await stage.supervisor.restartExited();
+  await restartExited(stage);
 }
 
 /** Rejects with the signal's reason once it is aborted: a fault that hangs must not delay the healing. */

@@ -6,7 +6,7 @@ import { SignalWatch } from '../../safety/signal-watch.ts';
 import type { Stage } from '../stage.ts';
 import { FailedForGood } from '../verdict/failed-for-good.ts';
 import { runCheck } from '../verdict/run-check.ts';
-import { restartsExited } from './exits.ts';
+import { restartExited } from './exits.ts';
 import { whenAborted } from './harm.ts';
 import { recoversBetweenRounds } from './recovery.ts';
 
@@ -37,7 +37,7 @@ export async function ramp(stage: Stage, { budget, rampPauseMs }: Production): P
       stage.injecting = injector.run(fault, cut.signal);
       await Promise.race([stage.injecting, stopped]);
       requireVerified(stage);
-      if (restartsExited(stage)) await stage.supervisor.restartExited();
+      await restartExited(stage);
       if (!(await recoversBetweenRounds(stage))) return false;
       await stage.signals.hold(0, cut.signal);
     }

@@ -9,10 +9,14 @@ export interface Request {
 }
 
 /** Follows a growing history. The returned function gives all requests that were sent since this call, in order. */
-export function requestsFromNow(history: Pick<RecordedHistory, 'soFar'>): () => readonly Request[] {
+export const requestsFromNow = (history: Pick<RecordedHistory, 'soFar'>): (() => readonly Request[]) =>
+  requestsSince(history, Infinity);
+
+/** The same from a time that has passed. */
+export function requestsSince(history: Pick<RecordedHistory, 'soFar'>, fromNs: number): () => readonly Request[] {
   const requests: Request[] = [];
   const open = new Map<number, Request>();
-  let position = history.soFar().events.length;
+  let position = history.soFar().events.findLastIndex((event) => isOperation(event) && event.time < fromNs) + 1;
   return () => {
     const { events } = history.soFar();
     for (const event of events.slice(position).filter(isOperation)) {

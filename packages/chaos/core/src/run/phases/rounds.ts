@@ -1,5 +1,6 @@
 import { asksForLeader } from '../../cluster/selection.ts';
 import { serversOf } from '../../cluster/services.ts';
+import { type Rounds, roundsOf } from '../../experiment/rounds.ts';
 import { scheduleOf } from '../../experiment/schedule.ts';
 import type { Pace } from '../injection/pace.ts';
 import type { Stage } from '../stage.ts';
@@ -7,7 +8,7 @@ import { recoversBetweenRounds } from './recovery.ts';
 import { runTimeline } from './sections.ts';
 
 /** Where no node names a leader, a guess may test no failover at all. The timeline then runs once for each node. */
-export const triesEachAsLeader = ({ hasLeaders, cluster, experiment, schedule }: Stage): boolean =>
+const triesEachAsLeader = ({ hasLeaders, cluster, experiment, schedule }: Stage): boolean =>
   !hasLeaders &&
   serversOf(cluster).length > 1 &&
   !schedule.isControlRun &&
@@ -15,20 +16,28 @@ export const triesEachAsLeader = ({ hasLeaders, cluster, experiment, schedule }:
   experiment.terms?.promises !== undefined &&
   experiment.timeline.some(({ awaitsFailover, fault }) => awaitsFailover === true && asksForLeader(fault.nodes));
 
+/** The rounds that the settings ask for, with one for each node where that is needed. */
+export function roundsIn(stage: Stage): Rounds {
+  const rounds = roundsOf(stage.experiment, stage.settings);
+  if (!triesEachAsLeader(stage)) return rounds;
+  const least = serversOf(stage.cluster).length * (rounds.fillMs === 0 ? rounds.least : 1);
+  return { ...rounds, least, windowMs: Math.max(rounds.windowMs, least * stage.schedule.harmMs) };
+}
+
 /**
- * Repeats the timeline for as long as another round fits, and at least twice. Each round draws its own victims and
- * repetitions, and begins on a system that has recovered. Resolves early when the run is cut short.
+ * Repeats the timeline. Each round draws its own victims and repetitions, and begins on a system that has recovered. Resolves early when
+ * the run is cut short.
  */
-export async function runRounds(stage: Stage, forMs: number, pace: Pace | undefined): Promise<void> {
+export async function runRounds(stage: Stage, rounds: Rounds, pace: Pace | undefined): Promise<void> {
   const { cluster, experiment, settings, injector, history } = stage;
   const { clock } = cluster;
   const { signal } = stage.cut;
   const random = cluster.random.stream('rounds');
-  const endNs = clock.nowNs() + forMs * 1e6;
+  const fillEndNs = clock.nowNs() + rounds.fillMs * 1e6;
+  const endNs = clock.nowNs() + rounds.windowMs * 1e6;
   const triesEach = triesEachAsLeader(stage);
-  const leastRounds = triesEach ? serversOf(cluster).length : 2;
   try {
-    for (let round = 1; round <= leastRounds || clock.nowNs() + stage.schedule.harmMs * 1e6 <= endNs; round++) {
+    for (let round = 1; round <= rounds.least || clock.nowNs() + stage.schedule.harmMs * 1e6 <= fillEndNs; round++) {
       if (triesEach) stage.presumedLeader = (round - 1) % serversOf(cluster).length;
       const schedule = round === 1 ? stage.schedule : scheduleOf(experiment, settings, random);
       await Promise.all([

@@ -3,6 +3,7 @@ import type { Opportunity, Schedule } from '../../experiment/schedule.ts';
 import type { Pace } from '../injection/pace.ts';
 import type { Stage } from '../stage.ts';
 import { untilAllReady } from './health.ts';
+import { runMs } from './steady-service.ts';
 
 /** Time for the work that follows a response, before the system counts as idle. */
 const SETTLE_MS = 500;
@@ -89,8 +90,9 @@ async function pauseLoad({ load, processes, history, experiment, cluster: { cloc
   await clock.sleep(SETTLE_MS, cut.signal);
 }
 
-async function resumeLoad({ load, history }: Stage, pace: Pace | undefined): Promise<void> {
-  history.faultEvent({ f: LOAD_RESUMED, phase: 'invoked', value: {} });
-  load!.resume();
+async function resumeLoad(stage: Stage, pace: Pace | undefined): Promise<void> {
+  stage.history.faultEvent({ f: LOAD_RESUMED, phase: 'invoked', value: {} });
+  stage.restoredAtMs = runMs(stage);
+  stage.load!.resume();
   await pace?.service();
 }

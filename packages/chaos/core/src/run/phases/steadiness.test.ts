@@ -7,7 +7,7 @@ function after<Found>(seconds: string, judge: (...given: Parameters<typeof stead
     const sign = seconds[Math.floor(place / 10)];
     return { kind: 'writes', atMs: 100 * place, isServed: sign === '?' ? null : sign === '+', isPrompt: sign === '!' };
   });
-  return judge(samples, 1_000 * seconds.length, { forMs: 2_000, withinMs: 3_000, baselineShare: 1 });
+  return judge(samples, 1_000 * seconds.length, { forMs: 2_000, withinMs: 3_000, baselineShare: 1, nodes: [] });
 }
 
 test.each([

@@ -1,39 +1,65 @@
 import { SUCCESS_TOLERANCE } from '../../metrics/outages.ts';
+import { lastOf, serviceByNode } from './node-service.ts';
 
 /** One request after the last fault. */
 export interface Sample {
-  /** In the plural, such as `reads`. */
-  readonly kind: string;
+  /** In the plural, such as `reads`. Null: it counts in no share of served requests, and only for its node. */
+  readonly kind: string | null;
+  /** The node that was asked. */
+  readonly node?: string | undefined;
+  /** Its success does not show that its node takes writes. */
+  readonly isRead?: boolean;
   /** The name of its operation. */
   readonly f?: string;
   /** When it was sent, in milliseconds since the last fault was removed. */
   readonly atMs: number;
+  readonly endedMs?: number | undefined;
   /** Null while it is open. */
   readonly isServed: boolean | null;
   /** Its response came long before the timeout. */
   readonly isPrompt?: boolean;
 }
 
-interface Demand {
+export interface Demand {
   /** Steady service lasts at least so long, */
   readonly forMs: number;
   /** and begins within this time. */
   readonly withinMs: number;
   readonly baselineShare: number;
+  /** Each of these has to serve a write. */
+  readonly nodes: readonly string[];
 }
 
-export type Steadiness =
+type Steadiness =
   | { readonly afterMs: number }
   /** `isRefusal`: a starved host is no excuse, as where the system had served again and went back to prompt errors. */
   | { readonly missing: string; readonly isRefusal: boolean; readonly f?: string | undefined };
 
-const SLICE_MS = 500;
+export const SLICE_MS = 500;
+
+/** When steady service began, of the whole system and of each node; why it did not begin in time; or null while that is open. */
+export function steadiness(samples: readonly Sample[], nowMs: number, demand: Demand): Steadiness | null {
+  const counted = samples.filter(({ kind }) => kind !== null);
+  const whole = steadyShares(counted, nowMs, demand);
+  if (whole === null || 'missing' in whole) return whole;
+
+  const last = lastOf(serviceByNode(samples, demand));
+  if (last === undefined) return whole;
+  const { node, isRead, backMs, lastFailure } = last;
+  if (backMs <= demand.withinMs) {
+    const hasLasted = backMs + demand.forMs - SLICE_MS <= nowMs;
+    return hasLasted ? { afterMs: Math.max(whole.afterMs, backMs) } : null;
+  }
+  // A node that has not been asked since the bound may have been back in time.
+  if (backMs === Infinity && (lastFailure?.atMs ?? 0) <= demand.withinMs) return null;
+  return { missing: `${node} does not serve ${isRead ? 'reads' : 'requests'}`, f: lastFailure?.f, isRefusal: false };
+}
 
 /**
- * When steady service began, why it did not begin in time, or null while that is open. Service is steady if reads and writes
- * each succeed about as often as in the baseline, with no half second of outage. After a relapse it has to last twice as long.
+ * The shares are steady if reads and writes each succeed about as often as in the baseline, with no half second of outage. After a
+ * relapse they have to last twice as long.
  */
-export function steadiness(
+function steadyShares(
   samples: readonly Sample[],
   nowMs: number,
   { forMs, withinMs, baselineShare }: Demand,
@@ -60,8 +86,10 @@ export function steadiness(
   const sent = slices.flat().filter(({ kind }) => kind === lacking);
   const failed = sent.filter(({ isServed }) => !isServed);
   const lastMs = Math.round(failed.at(-1)?.atMs ?? 0);
+  const [failing, asked] = [failed, sent].map((some) => new Set(some.flatMap(({ node }) => node ?? [])));
+  const where = failing!.size > 0 && failing!.size < asked!.size ? ` at ${[...failing!].sort().join(', ')}` : '';
   return {
-    missing: `${lacking} are not served steadily: ${failed.length} of ${sent.length} failed, the last after ${lastMs} ms`,
+    missing: `${lacking} are not served steadily: ${failed.length} of ${sent.length} failed${where}, the last after ${lastMs} ms`,
     f: failed.at(-1)?.f,
     isRefusal: hasRelapsed && failed.every(({ isPrompt }) => isPrompt),
   };
@@ -70,7 +98,7 @@ export function steadiness(
 /** Whether prompt errors alone keep the service from being steady, or null while that is open. */
 export function keepsRefusing(samples: readonly Sample[], nowMs: number, demand: Demand): boolean | null {
   const lateAsServed = samples.map((one) =>
-    one.isServed === false && !one.isPrompt ? { ...one, isServed: true } : one,
+    one.isServed === false && !one.isPrompt ? { ...one, isServed: true, endedMs: one.atMs } : one,
   );
   const found = steadiness(lateAsServed, nowMs, demand);
   return found && 'missing' in found;

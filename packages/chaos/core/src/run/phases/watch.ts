@@ -2,7 +2,7 @@ import type { Hooks } from '../../cluster/hooks.ts';
 import type { Stage } from '../stage.ts';
 
 /** Above the number of any client. */
-const FIRST_WATCHER = 1_000_000;
+export const FIRST_WATCHER = 1_000_000;
 
 /**
  * Writes down what clients would have to be lucky to see, where the cluster lets it look without disturbing anything.

@@ -8,11 +8,12 @@ import { asksForLeader } from '../../cluster/selection.ts';
 import { serversOf } from '../../cluster/services.ts';
 import { NodeDidNotStart } from '../../cluster/starting.ts';
 import type { LeftOut } from '../../experiment/experiment.ts';
+import { reactionMs } from '../../experiment/terms.ts';
 import { operationsUnderHarm } from '../../metrics/availability.ts';
 import { measureAll } from '../../metrics/catalogue.ts';
 import { downtimeMetrics } from '../../metrics/downtime.ts';
-import { type Measured, measured } from '../../metrics/measured.ts';
-import { type Outage, observedSpan, outages } from '../../metrics/outages.ts';
+import { type Measured, measured, type Timings } from '../../metrics/measured.ts';
+import { type Outage, observedSpan, outagesOfFaults } from '../../metrics/outages.ts';
 import { patternsOf } from '../../metrics/patterns/catalogue.ts';
 import { seriesOf, seriesParts } from '../../metrics/series.ts';
 import { underFaults } from '../../metrics/under-faults.ts';
@@ -28,10 +29,12 @@ import type {
   ResilientBehavior,
 } from '../../result/result.ts';
 import type { ChaosTestConfig } from '../../settings/settings.ts';
+import { faultIntervals } from '../injection/injection.ts';
 import { unlessLapsed } from '../injection/lapse.ts';
 import type { Overload } from '../overload.ts';
 import type { ExperimentRequest } from '../phases/deploy.ts';
 import { budgetMetrics } from '../phases/ramp.ts';
+import { runMs } from '../phases/steady-service.ts';
 import type { Stage } from '../stage.ts';
 import { acceptedIn } from './accepted.ts';
 import { diagnosed } from './diagnosis.ts';
@@ -75,7 +78,7 @@ export function closing(
   const { marks = [], mechanisms } = request.target.extension ?? {};
   stage.history.phase('judgement');
   const history = stage.history.frozen();
-  const run = measured(history, stage.history.startNs());
+  const run = measured(history, stage.history.startNs(), timingsOf(stage));
   const { supervisor } = stage;
   const found = judge({
     experiment,
@@ -143,7 +146,10 @@ export function closing(
       ...(isMeasured ? { ...downtimeMetrics(run, faults), ...measureAll(run, request.metrics) } : {}),
       ...budgetMetrics(stage),
     },
-    ...(isMeasured ? { series: seriesOf(run), seriesParts: seriesParts(run) } : {}),
+    ...(isMeasured
+      ? { series: seriesOf(run), seriesParts: seriesParts(run), outages: [...samplesOf(run).outages] }
+      : {}),
+    ...(run.recoveries.length > 0 && { recoveries: [...run.recoveries] }),
     ...(patterns.length === 0 ? {} : { patterns }),
     ...(stage.abort === null ? {} : { abort: stage.abort }),
     residue: residue.map((finding) => ({ ...finding })),
@@ -156,6 +162,12 @@ export function closing(
     host: stage.host.reading ?? null,
   };
 }
+
+const timingsOf = (stage: Stage): Timings => ({
+  faults: faultIntervals(stage.injector.records(), runMs(stage)),
+  recoveries: [...stage.recoveries.values()].sort((one, other) => one.fromMs - other.fromMs),
+  nodeOutages: [...stage.nodeOutages.values()],
+});
 
 /** Holds the proofs of faults against all that the run has seen of requests and calls. */
 function checked(faults: readonly FaultRecord[], history: History, stage: Stage): readonly FaultRecord[] {
@@ -238,11 +250,17 @@ function leftOutOf(stage: Stage, history: History): Pick<ExperimentResult, 'left
     !hasLeaders && serversOf(cluster).length > 1 && timeline.some(({ fault }) => asksForLeader(fault.nodes));
   const isUncounted =
     cluster.links?.calls === undefined && injector.usedRecords().some((fault) => needsCalls(fault, cluster.services));
+  const isUnscaled =
+    experiment.terms?.promises !== undefined &&
+    cluster.tolerance > 0 &&
+    reactionMs(experiment.terms) === 0 &&
+    timeline.some(({ outlastsFailover }) => outlastsFailover);
   const all = [
     ...leftOut,
     ...valuesOfEvents<LeftOut>(history, caseEvents.leftOut),
     ...(isLeaderless ? [leaderless] : []),
     ...(isUncounted ? [uncounted] : []),
+    ...(isUnscaled ? [unscaled] : []),
   ];
   return all.length === 0 ? {} : { leftOut: all };
 }
@@ -274,6 +292,11 @@ function testsIn(history: History) {
 const leaderless: LeftOut = {
   what: 'the choice of the leader',
   why: 'no node says who leads; one after the other was hit in its place',
+};
+
+const unscaled: LeftOut = {
+  what: 'faults that outlast a failover',
+  why: 'its time was not measured, and promises.failover does not state it',
 };
 
 const uncounted: LeftOut = {
@@ -332,9 +355,9 @@ function hitsDependency({ injector, cluster }: Stage): boolean {
 }
 
 function samplesOf(run: Measured): Samples {
-  const observed = observedSpan(run.phases);
+  const observed = observedSpan(run);
   const due = operationsUnderHarm(run);
-  const found = outages(run);
+  const found = outagesOfFaults(run)?.map(({ faultMs, ...outage }) => outage);
   return {
     outages: found ?? [],
     observedMs: observed === undefined || found === null ? 0 : observed.toMs - observed.fromMs,

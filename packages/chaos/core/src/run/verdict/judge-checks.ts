@@ -4,7 +4,7 @@ import { applicationPolicy, clusterPolicy, policyOf } from '../../experiment/run
 import { failoverWaitMs, withHint } from '../../experiment/terms.ts';
 import { withoutNumber } from '../../result/causes.ts';
 import type { CheckResult } from '../../result/result.ts';
-import { NotStartedAgain, type RecoveryOutcome } from '../stage.ts';
+import { type MissedRecovery, NotStartedAgain, type RecoveryOutcome } from '../stage.ts';
 import type { DiskEvidence } from './disk-verdict.ts';
 import { endlessRunIn } from './endless.ts';
 import { type Findings, isDrawnWorld } from './findings.ts';
@@ -124,7 +124,7 @@ function judgedRecovery(recovery: RecoveryOutcome, { liveness, experiment }: Fin
   }
   const stalled =
     liveness === null || liveness.madeProgress || diagnosesByRequests ? '' : `; the system ${liveness.summary}`;
-  const reason = `${recovery.withinMs} ms after the healing ${recovery.missing}${stalled}`;
+  const reason = `${whatIsMissing(recovery)}${stalled}`;
   const evidence = [{ ...recovery }, ...(liveness === null ? [] : [{ ...liveness }])];
   return {
     ...base,
@@ -136,6 +136,14 @@ function judgedRecovery(recovery: RecoveryOutcome, { liveness, experiment }: Fin
         : `${reason} (${recovery.hint})`,
     evidence,
   };
+}
+
+function whatIsMissing({ withinMs, missing, tookMs, stoppedAfterMs }: MissedRecovery): string {
+  if (stoppedAfterMs !== undefined) {
+    return `service stopped again ${Math.round(stoppedAfterMs)} ms after the healing, for over ${withinMs} ms: ${missing}`;
+  }
+  const late = `${withinMs} ms after the healing ${missing}`;
+  return tookMs === undefined ? late : `the recovery took ${Math.round(tookMs)} ms: ${late}`;
 }
 
 function judgedHealth({ falseHealth, starvation }: Findings): readonly Judged[] {
@@ -251,10 +259,11 @@ function untilFinalReads(history: History): History {
 }
 
 /** A bound that was missed in another world than it is meant for says nothing about the system. */
-function inItsOwnWorld(check: Judged, { experiment, liveness }: Findings): Judged {
+function inItsOwnWorld(check: Judged, { experiment, liveness, recovery }: Findings): Judged {
   if (check.verdict !== 'fail') return check;
   // A system that stands still for good is late in any world.
-  const standsStill = check.name === BACK_TO_STEADY_STATE && liveness?.madeProgress === false;
+  const hasStopped = recovery?.isRecovered === false && recovery.isStandstill === true;
+  const standsStill = check.name === BACK_TO_STEADY_STATE && (liveness?.madeProgress === false || hasStopped);
   if (isDrawnWorld(experiment) && !standsStill) {
     const reason = `the bound is meant for the experiment's own scenario, not for a generated one: ${check.reason}`;
     return { ...check, verdict: 'inconclusive', reason };

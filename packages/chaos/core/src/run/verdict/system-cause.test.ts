@@ -61,8 +61,6 @@ const late: Outcome = { type: 'info', error: 'no response', cause: 'timeout' };
 const starved = { starvedMs: 2_000 };
 
 test.each<[string, Flaws, Outcome | undefined, true | undefined]>([
-  ['final reads that get errors', {}, error, true],
-  ['final reads that time out', {}, late, true],
   ['a node that never serves', { deadNode: 'n2' }, undefined, true],
   ['errors on a starved host', starved, error, true],
   ['timeouts on a starved host', starved, late, undefined],
@@ -72,4 +70,16 @@ test.each<[string, Flaws, Outcome | undefined, true | undefined]>([
   const { verdict, isCausedBySystem } = await run(flaws, finalRead);
 
   expect({ verdict, isCausedBySystem }).toEqual({ verdict: 'inconclusive', isCausedBySystem: expected });
+});
+
+test.each([
+  ['get errors', error],
+  ['time out', late],
+])('a system whose final reads %s for the whole bound has not recovered', async (_, finalRead) => {
+  const { verdict, reason, metrics } = await run({}, finalRead);
+
+  expect(verdict).toBe('fail');
+  expect(reason).toMatch(/^back-to-steady-state: service stopped again .* n1 served none of the final reads/);
+  expect(metrics.healToRecovery).toMatchObject({ value: null, atLeast: expect.any(Number) });
+  expect(metrics.mttr).toMatchObject({ value: null, atLeast: expect.any(Number) });
 });
