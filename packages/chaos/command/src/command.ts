@@ -286,7 +286,7 @@ function programOf(io: Io, { testCommand, given, again, exit }: Invocation): Com
   program
     .command('trend')
     .description('show how experiments went over time, and which got worse or are flaky')
-    .argument('[names...]', 'suites or experiments; without names, all of the last run')
+    .argument('[names...]', 'suites or experiments; without names, all that have run')
     .option(...among)
     .option('--json', 'print JSON')
     .action(async (names: string[], flags: TrendFlags) =>

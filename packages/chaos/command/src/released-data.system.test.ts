@@ -65,6 +65,18 @@ function unpack(release: string) {
   };
 }
 
+/** All that a result up to 0.7.0 has stored, with its summary in today's form. */
+function migrated(stored: { readonly summary: Record<string, unknown> }): object {
+  const { mttr, mtbf, availability, resilientBehaviors, failurePoints, ...counts } = stored.summary;
+  const summary = {
+    ...counts,
+    resilientBehaviors: expect.toSatisfy((list) => list.length === resilientBehaviors),
+    failurePoints: expect.toSatisfy((list) => list.length === failurePoints),
+    metrics: { mttr, mtbf, availability },
+  };
+  return { ...stored, summary };
+}
+
 describe.each([
   ['94da338', ['pass'], 1],
   ['e9d4bd4', ['pass', 'fail', 'pass', 'pass'], 2],
@@ -78,7 +90,11 @@ describe.each([
     expect(runs).toMatchObject(verdicts.map((verdict) => ({ experiments: [{ verdict }] })));
     expect(trend.experiments[0].verdicts).toHaveLength(comparable);
     for (const file of files(/result\.json$/)) {
-      const result = resultSchema.parse(JSON.parse(readFileSync(file, 'utf8')));
+      const stored = JSON.parse(readFileSync(file, 'utf8'));
+      const result = resultSchema.parse(stored);
+      expect(result).toMatchObject(migrated(stored));
+      expect(result.summary.mttr).toBe(stored.summary.mttr.value);
+      expect(result.summary.availability).toBeCloseTo(100 * stored.summary.availability.value);
       for (const format of formats) expect(format.render(result)).not.toEqual([]);
     }
   });
@@ -165,7 +181,7 @@ describe('release 0f2b8094', () => {
 
     const result = resultSchema.parse(stored);
 
-    expect(result).toMatchObject(stored);
+    expect(result).toMatchObject(migrated(stored));
     // SARIF quotes no response.
     for (const format of formats.filter(({ name }) => name !== 'sarif'))
       expect(JSON.stringify(format.render(result)), format.name).toContain('one after the other B gets 402');
@@ -207,7 +223,7 @@ describe('release d03ba6b6', () => {
     const result = resultSchema.parse(stored);
     const reports = new Map(formats.map((format) => [format.name, JSON.stringify(format.render(result))]));
 
-    expect(result).toMatchObject(stored);
+    expect(result).toMatchObject(migrated(stored));
     for (const name of ['json', 'html', 'markdown', 'sarif'])
       for (const id of ['all-or-nothing-292793fe', 'serial-order-5f79547b', 'serial-order-ba66079e'])
         expect(reports.get(name), name).toContain(id);
@@ -248,7 +264,7 @@ describe('release 7b04b9f5', () => {
     const stored = JSON.parse(readFileSync(files(/result\.json$/)[0]!, 'utf8'));
     const history = gunzipSync(readFileSync(files(/history\.jsonl\.gz$/)[0]!)).toString();
 
-    expect(resultSchema.parse(stored)).toMatchObject(stored);
+    expect(resultSchema.parse(stored)).toMatchObject(migrated(stored));
     expect(parseHistory(history).events).toHaveLength(history.trimEnd().split('\n').length);
   });
 
@@ -276,7 +292,7 @@ describe('release f7c2f10e', () => {
 
     const result = resultSchema.parse(stored);
 
-    expect(result).toMatchObject(stored);
+    expect(result).toMatchObject(migrated(stored));
     for (const format of formats.filter(({ name }) => ['json', 'html', 'markdown', 'sarif'].includes(name)))
       for (const { id } of stored.findings) expect(JSON.stringify(format.render(result)), format.name).toContain(id);
     expect(parseHistory(history).events).toHaveLength(history.trimEnd().split('\n').length);
@@ -310,6 +326,28 @@ describe('release f7c2f10e', () => {
     expect([gated.code, updated.code], gated.output + updated.output).toEqual([0, 0]);
     expect(readFileSync(file, 'utf8')).toContain('revision: 5');
     expect(readFileSync(file, 'utf8')).toContain(/# Agreed.*until: 2099-12-31/s.exec(before)![0]);
+  });
+});
+
+describe('release 161231f8', () => {
+  test('its result is read whole, its reports name each finding, and its history is parsed', () => {
+    const { files } = unpack('161231f8');
+    const stored = JSON.parse(readFileSync(files(/result\.json$/)[0]!, 'utf8'));
+    const history = gunzipSync(readFileSync(files(/history\.jsonl\.gz$/)[0]!)).toString();
+
+    const result = resultSchema.parse(stored);
+
+    expect(result).toMatchObject(migrated(stored));
+    expect(result.summary).toMatchObject({ mttr: null, mtbf: null, availability: null });
+    for (const format of formats.filter(({ name }) => ['json', 'html', 'markdown', 'sarif'].includes(name)))
+      for (const { id } of stored.findings) expect(JSON.stringify(format.render(result)), format.name).toContain(id);
+    expect(parseHistory(history).events).toHaveLength(history.trimEnd().split('\n').length);
+  });
+
+  test('its record is read, and its failure is in the trend', async () => {
+    const trend = JSON.parse((await unpack('161231f8').command('trend --in stored --json')).output);
+
+    expect(trend.experiments).toMatchObject([{ id: 'races+calls/tests', verdicts: [{ verdict: 'fail' }] }]);
   });
 });
 

@@ -10,6 +10,10 @@ export const conditionsText = (conditions: Conditions): string =>
 /** Whether a simulated attempt gave the verdict, in a run that is otherwise real. */
 export const endedInSimulation = ({ attempts = [] }: ExperimentResult): boolean => attempts.some(isSimulated);
 
+/** Such a pass shows nothing about real processes. A failure in simulation is a bug all the same. */
+export const isSimulatedPass = (detail: ExperimentResult): boolean =>
+  detail.verdict === 'pass' && endedInSimulation(detail);
+
 /** Adds the attempt that gave the verdict, as in `attempt 3, in simulation: 7 checks, 1 fault`. */
 export function withAttempt({ attempts }: ExperimentResult, text: string): string {
   return attempts === undefined ? text : `attempt ${attempts.length}, ${conditionsText(attempts.at(-1)!)}: ${text}`;

@@ -38,6 +38,8 @@ export function compare(names: readonly [string, string], flags: CompareFlags, i
       `Verdicts: sign test over ${found.changes.length} experiments, exact, two-sided: p = ${inShort(found.probability)}\n`,
     );
   for (const figure of found.figures) io.out(figureLine(figure));
+  if (found.redefined.length > 0)
+    io.out(`Left out, since the two runs define it differently: ${found.redefined.join(', ')}\n`);
   if (found.onlyBefore.length > 0) io.out(`Only before: ${found.onlyBefore.join(', ')}\n`);
   if (found.onlyLater.length > 0) io.out(`Only later: ${found.onlyLater.join(', ')}\n`);
 }

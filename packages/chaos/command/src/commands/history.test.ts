@@ -105,6 +105,33 @@ test('the trend says what got worse, with the test and its parameters', async ()
   expect(await ran('trend nodez')).toMatchObject({ exitCode: 2 });
 });
 
+test('the trend names an experiment that got worse, although the last run lacks it', async () => {
+  const [one, other] = first!.experiments;
+  for (let at = 0; at < 10; at += 1) keep(at, { experiments: [{ ...one!, verdict: at < 5 ? 'pass' : 'fail' }] });
+  keep(10, { experiments: [{ ...other!, verdict: 'pass' }] });
+
+  for (const line of ['trend', 'trend nodes/leader-failure'])
+    expect((await ran(line)).out).toMatch(/nodes\/leader-failure +✓✓✓✓✓✗✗✗✗✗ {2}worse/);
+});
+
+test('trend and compare say that they leave out the MTTR of a record without definitions', async () => {
+  keep(1, { definitions: undefined });
+  keep(2);
+
+  const { out } = await ran('compare previous last');
+  expect(out).toContain('Left out, since the two runs define it differently: mttr\n');
+  expect(out).not.toContain('MTTR: greater');
+  expect(out).toContain('available: greater');
+  expect((await ran('trend')).out).toContain('Left out, since they have another definition: earlier figures of mttr\n');
+});
+
+test('a record of 0.7.0 is read without the pass of its simulated attempt', () => {
+  const passed = { ...first!.experiments[0]!, figures: { mttr: null, availability: null, latencyP99Harm: null } };
+  keep(1, { definitions: undefined, experiments: [passed] });
+
+  expect(readHistory(join(place, 'results')).runs[0]!.record.experiments).toMatchObject([{ verdict: 'inconclusive' }]);
+});
+
 test('a thousand runs are all there', () => {
   for (let at = 0; at < 1_000; at += 1) keep(at);
   const startMs = performance.now();

@@ -16,7 +16,7 @@ const signs = { pass: '✓', fail: '✗', aborted: '■', inconclusive: '?', 'no
 /** More verdicts than this do not fit beside the name. */
 const shown = 30;
 
-/** How the experiments of the last run went over the runs before it. @throws Misuse */
+/** How the experiments of the last run's system went over time. @throws Misuse */
 export function trend(names: readonly string[], flags: TrendFlags, io: Io): void {
   const { runs, strange } = readHistory(resolve(io.workingDirectory, flags.in));
   tellStrange(strange, io);
@@ -26,7 +26,7 @@ export function trend(names: readonly string[], flags: TrendFlags, io: Io): void
     if (known.some((id) => isMeant(id, name))) continue;
     throw new Misuse(
       name,
-      `the last run in ${flags.in} has no experiment or suite "${name}"${suggestion(name, known)}`,
+      `the runs of the latest system in ${flags.in} have no experiment or suite "${name}"${suggestion(name, known)}`,
     );
   }
   const chosen = names.length === 0 ? all : all.filter(({ id }) => names.some((name) => isMeant(id, name)));
@@ -46,6 +46,9 @@ export function trend(names: readonly string[], flags: TrendFlags, io: Io): void
       .join('');
     io.out(`${each.id.padEnd(width)}  ${verdicts}${findingOf(each)}\n`);
   }
+  const redefined = new Set(chosen.flatMap((each) => each.redefined));
+  if (redefined.size > 0)
+    io.out(`Left out, since they have another definition: earlier figures of ${[...redefined].join(', ')}\n`);
   const { recent, before, alpha } = trendParameters;
   io.out(
     `Worse: exact one-sided rank-sum test of the last ${recent} runs against up to ${before} before them, with Holm's correction, α = ${alpha}.\nCompared are runs of one system, environment and settings.\n`,

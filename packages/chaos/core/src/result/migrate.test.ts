@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { migrateResult } from './migrate.ts';
+import { migrateResult, withMigratedSummary } from './migrate.ts';
 import { printRerun, type Rerun } from './replay.ts';
 
 const rerun: Rerun = {
@@ -31,3 +31,45 @@ test.each(['', 'rm -r .', 'qflow-chaos halt'])('the stored command %j is never r
 test('a result up to 0.3.0 gets the file that describes a system without a name', () => {
   expect(migrated(printRerun(rerun), 'own-system').run.source).toBe('a -- b.yaml');
 });
+
+const metric = (value: number | null, more = {}) => ({
+  value,
+  unit: 'ms',
+  n: 1,
+  interval: null,
+  definition: 'As it was.',
+  ...more,
+});
+const suiteWith = (name: string, longestOutage: object) => ({
+  resilientBehaviors: [`${name} held`],
+  failurePoints: [`${name} broke`],
+  details: [{ metrics: { longestOutage } }],
+});
+const metrics = { mttr: metric(null, { atLeast: 900 }), mtbf: metric(4_000), availability: metric(0.5) };
+const earlier = {
+  nodeFailure: suiteWith('nodes', metric(700)),
+  suites: [suiteWith('own', metric(1_100))],
+  summary: { passed: 2, resilientBehaviors: 2, failurePoints: 2, ...metrics },
+};
+
+test('a summary up to 0.7.0 gets its numbers, its lists and its longest outage, and keeps its definitions', () => {
+  expect(withMigratedSummary(earlier)).toEqual({
+    ...earlier,
+    summary: {
+      passed: 2,
+      resilientBehaviors: ['nodes held', 'own held'],
+      failurePoints: ['nodes broke', 'own broke'],
+      mttr: null,
+      mtbf: 4_000,
+      availability: 50,
+      metrics: { ...metrics, longestOutage: metric(1_100, { n: 2 }) },
+    },
+  });
+});
+
+test.for([withMigratedSummary(earlier), null, 'text', { summary: {} }])(
+  'any other value stays as it is (%#)',
+  (value) => {
+    expect(withMigratedSummary(value)).toBe(value);
+  },
+);

@@ -1,5 +1,7 @@
 // The migration of stored results. The schemas apply it, so no reader of a result knows the release that wrote it.
+import * as z from 'zod';
 import type { Rerun } from './replay.ts';
+import { longestOf, numbersOf } from './summary.ts';
 
 /** Results of 0.5.0 and 0.6.0 relate endpoints, paths and findings to earlier releases. Only the gate of those runs has read that. */
 const REMOVED_KEYS = ['isNew', 'since', 'formerName', 'formerId', 'isExcused'];
@@ -9,6 +11,44 @@ export function withoutRemovedKeys(stored: unknown): unknown {
   if (typeof stored !== 'object' || stored === null || Array.isArray(stored)) return stored;
   const kept = Object.fromEntries(Object.entries(stored).filter(([key]) => !REMOVED_KEYS.includes(key)));
   return Array.isArray(kept.paths) ? { ...kept, paths: kept.paths.map(withoutRemovedKeys) } : kept;
+}
+
+const figure = z.looseObject({
+  value: z.number().nullable(),
+  atLeast: z.number().optional(),
+  n: z.number(),
+  definition: z.string(),
+});
+const earlierResult = z.looseObject({
+  summary: z.looseObject({ mttr: figure, mtbf: figure, availability: figure }),
+});
+const category = z.object({
+  resilientBehaviors: z.array(z.unknown()),
+  failurePoints: z.array(z.unknown()),
+  details: z.array(z.object({ metrics: z.object({ longestOutage: figure.optional() }) })),
+});
+
+/**
+ * Up to 0.7.0, a summary has whole metrics in place of its numbers, counts in place of its lists, and no longest outage. The metrics
+ * keep their values and their definitions. Any other value is left to the schema.
+ */
+export function withMigratedSummary(stored: unknown): unknown {
+  if (!z.validate(earlierResult, stored)) return stored;
+  const categories = Object.values(stored)
+    .flat()
+    .flatMap((part) => category.safeParse(part).data ?? []);
+  const outages = categories.flatMap(({ details }) => details.flatMap(({ metrics }) => metrics.longestOutage ?? []));
+  const definition = outages[0]?.definition ?? 'Length of the longest outage; 0 without one.';
+  const { mttr, mtbf, availability } = stored.summary;
+  const longestOutage = { unit: 'ms', interval: null, definition, ...longestOf(outages) };
+  const summary = {
+    ...stored.summary,
+    resilientBehaviors: categories.flatMap(({ resilientBehaviors }) => resilientBehaviors),
+    failurePoints: categories.flatMap(({ failurePoints }) => failurePoints),
+    ...numbersOf(stored.summary),
+    metrics: { mttr, mtbf, availability, longestOutage },
+  };
+  return { ...stored, summary };
 }
 
 interface StoredCategory {

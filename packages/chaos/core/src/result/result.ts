@@ -7,7 +7,7 @@ import { obstacleKinds } from '../experiment/obstacle.ts';
 import { caseSchema, testsSchema } from './case.ts';
 import { endpointSchema } from './endpoint.ts';
 import { findingSchema } from './finding.ts';
-import { migrateResult } from './migrate.ts';
+import { migrateResult, withMigratedSummary } from './migrate.ts';
 import { patternSchema } from './pattern.ts';
 import { rerunSchema } from './replay.ts';
 
@@ -305,11 +305,21 @@ export const summarySchema = z.strictObject({
   aborted: z.int(),
   inconclusive: z.int(),
   notRunnable: z.int(),
-  resilientBehaviors: z.int(),
-  failurePoints: z.int(),
-  mttr: metricSchema,
-  mtbf: metricSchema,
-  availability: metricSchema,
+  /** Of all suites, in their order. */
+  resilientBehaviors: z.array(resilientBehaviorSchema),
+  failurePoints: z.array(failurePointSchema),
+  /** Milliseconds. These two are null without an outage, and where only a lower bound is known. */
+  mttr: z.number().nullable(),
+  mtbf: z.number().nullable(),
+  /** Percent, from 0 to 100. Null where no request was due under faults. */
+  availability: z.number().nullable(),
+  /** The metrics behind these numbers, with their samples, intervals, lower bounds and definitions. Here the availability is a share. */
+  metrics: z.strictObject({
+    mttr: metricSchema,
+    mtbf: metricSchema,
+    availability: metricSchema,
+    longestOutage: metricSchema,
+  }),
 });
 
 export const recommendationSchema = z.strictObject({
@@ -393,6 +403,8 @@ const storedSchema = z.strictObject({
     /** Absent where the target is one service of equal nodes. */
     services: z.array(serviceSchema).optional(),
     audit: auditSchema.optional(),
+    /** The kill switch aborted some of its experiments. */
+    isHalted: z.literal(true).optional(),
   }),
   nodeFailure: categorySchema,
   networkPartition: categorySchema,
@@ -411,7 +423,7 @@ const storedSchema = z.strictObject({
 });
 
 /** The Zod schema of `result.json`. It reads the result of every release. */
-export const resultSchema = storedSchema.overwrite(migrateResult);
+export const resultSchema = z.preprocess(withMigratedSummary, storedSchema.overwrite(migrateResult));
 
 export type ChaosVerdict = z.infer<typeof verdictSchema>;
 export type MeasuredMetric = z.infer<typeof metricSchema>;

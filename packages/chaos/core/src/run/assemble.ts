@@ -4,8 +4,9 @@ import { categoryNames, categoryOfSuite } from '../experiment/categories.ts';
 import { groupBy } from '../groups.ts';
 import { availability } from '../metrics/availability.ts';
 import { resultOf } from '../metrics/catalogue.ts';
+import type { Metric } from '../metrics/metric.ts';
 import { betweenFailures, mtbf } from '../metrics/mtbf.ts';
-import { mttr, repairOf } from '../metrics/mttr.ts';
+import { longestOutage, mttr, repairOf } from '../metrics/mttr.ts';
 import { shareOf } from '../metrics/statistics.ts';
 import { endpointsOf, hasTestedNothing } from '../result/endpoint.ts';
 import { findingsIn } from '../result/findings.ts';
@@ -16,10 +17,11 @@ import type {
   ChaosVerdict,
   ExperimentResult,
 } from '../result/result.ts';
+import { type Figure, longestOf, numbersOf } from '../result/summary.ts';
 import type { Interrupted } from './interrupted.ts';
 import type { RunnerOptions } from './runner.ts';
 import { exitCodeOf } from './verdict/exit-code.ts';
-import type { ExperimentOutcome } from './verdict/experiment-outcome.ts';
+import type { ExperimentOutcome, Samples } from './verdict/experiment-outcome.ts';
 
 export interface FinishedExperiment {
   readonly suite: string;
@@ -40,13 +42,14 @@ export interface RunTimes {
   readonly startedAt: string;
   readonly durationMs: number;
   readonly interruption: Interrupted['signal'] | null;
+  readonly isHalted: boolean;
 }
 
 /** One document of all experiments of a run. */
 export function assemble(
   options: RunIdentity,
   finished: readonly FinishedExperiment[],
-  { startedAt, durationMs, interruption }: RunTimes,
+  { startedAt, durationMs, interruption, isHalted }: RunTimes,
 ): ChaosTestResults {
   return {
     schemaVersion: 1,
@@ -63,8 +66,9 @@ export function assemble(
       settings: { ...options.settings },
       ...(options.target.services === undefined ? {} : { services: options.target.services.map(serviceRecord) }),
       ...(options.audit === undefined ? {} : { audit: options.audit }),
+      ...(isHalted && verdictsOf(finished).includes('aborted') && { isHalted }),
     },
-    ...totalsOf(finished),
+    ...totalsOf(finished, { mttr, mtbf, availability, longestOutage }),
     exitCode: exitCodeOf({
       verdicts: verdictsOf(finished),
       hasResidue: finished.some(({ result }) => result.residue.length > 0),
@@ -89,8 +93,10 @@ const serviceRecord = ({ name, nodes, role = 'server', calls = [], protocol, ext
   ...(external === undefined ? {} : { external }),
 });
 
-/** The experiments by suite, and their summary. */
-export function totalsOf(finished: readonly FinishedExperiment[]) {
+type Definitions = Record<keyof ChaosTestSummary['metrics'], Pick<Metric, 'unit' | 'definition'>>;
+
+/** The experiments by suite, and their summary. @param definitions of the release that took the samples */
+export function totalsOf(finished: readonly FinishedExperiment[], definitions: Definitions) {
   const byCategory = groupBy(finished, ({ suite }) => categoryOfSuite[suite as keyof typeof categoryOfSuite]);
   const categories = Object.fromEntries(
     categoryNames.map((category) => [category, categoryOf(category, byCategory.get(category) ?? [])]),
@@ -98,13 +104,21 @@ export function totalsOf(finished: readonly FinishedExperiment[]) {
   const suites = [...groupBy(finished, ({ suite }) => suite)]
     .filter(([name]) => !Object.hasOwn(categoryOfSuite, name))
     .map(([name, own]) => categoryOf(name, own));
-  const details = [...Object.values(categories), ...suites].flatMap((category) => category.details);
+  const all = [...Object.values(categories), ...suites];
+  const details = all.flatMap((category) => category.details);
+  const metrics = pooledMetricsOf(finished, definitions);
   const findings = findingsIn(details).map(({ occurrences, ...finding }) => finding);
   const endpoints = endpointsOf(details);
   return {
     ...categories,
     ...(suites.length === 0 ? {} : { suites }),
-    summary: summaryOf(finished),
+    summary: {
+      ...counts(finished),
+      resilientBehaviors: all.flatMap(({ resilientBehaviors }) => resilientBehaviors),
+      failurePoints: all.flatMap(({ failurePoints }) => failurePoints),
+      ...numbersOf(metrics),
+      metrics,
+    },
     findings,
     ...(endpoints.length > 0 && { endpoints }),
   };
@@ -125,19 +139,25 @@ function categoryOf(
 }
 
 /** Figures over all experiments come from the pooled samples, never from means of means. */
-function summaryOf(finished: readonly FinishedExperiment[]): ChaosTestSummary {
+function pooledMetricsOf(finished: readonly FinishedExperiment[], defined: Definitions): ChaosTestSummary['metrics'] {
   const samples = finished.map(({ outcome }) => outcome.samples);
   const total = (key: 'due' | 'served' | 'observedMs'): number => sumBy(samples, (sample) => sample[key]);
   const found = samples.flatMap((sample) => sample.outages);
+  const served = shareOf(total('served'), total('due'), 'no operation fell due under faults');
+  // An experiment has samples also where it collects no metrics.
+  const longest = finished.flatMap<Figure>(
+    ({ result, outcome }) => result.metrics.longestOutage ?? outcome.samples.outages.map(lengthOf),
+  );
   return {
-    ...counts(finished),
-    resilientBehaviors: sumBy(finished, ({ outcome }) => outcome.resilientBehaviors.length),
-    failurePoints: sumBy(finished, ({ outcome }) => outcome.failurePoints.length),
-    mttr: resultOf(mttr, repairOf(found)),
-    mtbf: resultOf(mtbf, betweenFailures(total('observedMs'), found)),
-    availability: resultOf(availability, shareOf(total('served'), total('due'), 'no operation fell due under faults')),
+    mttr: resultOf(defined.mttr, repairOf(found)),
+    mtbf: resultOf(defined.mtbf, betweenFailures(total('observedMs'), found)),
+    availability: resultOf(defined.availability, served),
+    longestOutage: resultOf(defined.longestOutage, longestOf(longest)),
   };
 }
+
+const lengthOf = ({ fromMs, toMs, isOver }: Samples['outages'][number]): Figure =>
+  isOver ? { value: toMs - fromMs, n: 1 } : { value: null, atLeast: toMs - fromMs, n: 1 };
 
 function counts(finished: readonly FinishedExperiment[]) {
   const count = (wanted: ChaosVerdict): number => finished.filter(({ result }) => result.verdict === wanted).length;

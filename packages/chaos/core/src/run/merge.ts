@@ -69,8 +69,15 @@ export function mergeResults(
   const { host } = runs.reduce((worst, run) => (run.host.starvedMs > worst.host.starvedMs ? run : worst));
   return {
     ...first,
-    run: { ...first.run, id: runId, host, startedAt, durationMs: Math.max(...runs.map((run) => run.durationMs)) },
-    ...totalsOf(finished),
+    run: {
+      ...first.run,
+      id: runId,
+      host,
+      startedAt,
+      durationMs: Math.max(...runs.map((run) => run.durationMs)),
+      ...(runs.some(({ isHalted }) => isHalted) && { isHalted: true }),
+    },
+    ...totalsOf(finished, first.summary.metrics),
     exitCode: exitCodeOf({
       verdicts: verdictsOf(finished),
       hasResidue: finished.some(({ result }) => result.residue.length > 0),

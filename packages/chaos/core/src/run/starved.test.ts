@@ -75,7 +75,7 @@ test('a starved experiment runs again with half its rate, and that attempt gives
 
   expect(attempts).toEqual(['processes 50 inconclusive', 'processes 25 pass']);
   expect(detail).toMatchObject({ verdict: 'pass', settings: { loadShare: 0.5 } });
-  expect(results).toMatchObject({ exitCode: 0, summary: { availability: { value: expect.any(Number) } } });
+  expect(results).toMatchObject({ exitCode: 0, summary: { availability: expect.any(Number) } });
 });
 
 test('after a second starved attempt it runs in simulation, and the files of all attempts stay', async () => {
@@ -102,7 +102,11 @@ test('the virtual times of a simulated attempt enter no metric', async () => {
   const { results, detail } = await run(optionsOf([starved, starved]));
 
   expect(detail.metrics).toEqual({});
-  expect(results.summary).toMatchObject({ availability: { value: null, n: 0 }, mttr: { value: null, n: 0 } });
+  expect(results.summary).toMatchObject({
+    availability: null,
+    mttr: null,
+    metrics: { availability: { n: 0 }, mttr: { n: 0 } },
+  });
 });
 
 test('a host that keeps a cluster from its steady state is a cause too', async () => {

@@ -590,3 +590,17 @@ test('a signal during the repeat on a fresh deployment leaves the finished failu
   expect(detail).toMatchObject({ verdict: 'fail', reuse: { fresh: { verdict: 'aborted' } } });
   expect(results).toMatchObject({ exitCode: 143, findings: [{ check: 'never', status: 'new' }] });
 });
+
+test('the result of a halted run says so', async () => {
+  const halt = { at: '2027-01-01T00:00:00.000Z', reason: 'incident' };
+  const killSwitch = {
+    watch(onHalt: (given: typeof halt) => void) {
+      onHalt(halt);
+      return () => undefined;
+    },
+  } as NonNullable<SuiteOptions['killSwitch']>;
+
+  const { results } = await run({ more: { killSwitch } });
+
+  expect(results).toMatchObject({ exitCode: 4, run: { isHalted: true } });
+});

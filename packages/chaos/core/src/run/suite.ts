@@ -141,6 +141,7 @@ export class ChaosTestSuite {
       startedAt,
       durationMs: place.monotonicMs() - startMs,
       interruption: this.#interruption(),
+      isHalted: this.#cut.signal.reason instanceof Halted,
     });
     await this.#alerts.settled();
     for (const reporter of reporters) await reporter.onRunEnd?.(results);

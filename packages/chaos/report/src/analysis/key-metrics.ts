@@ -10,6 +10,8 @@ export const readingSchema = z.object({
   atLeast: z.number().optional(),
   n: z.number(),
   underFaultsMs: z.number().optional(),
+  /** There is no value because there was nothing to time, as for the MTTR without an outage. */
+  isNone: z.literal(true).optional(),
 });
 export type Reading = z.infer<typeof readingSchema>;
 
@@ -19,7 +21,8 @@ export interface KeyMetric {
   readonly title: string;
   readonly unit: 'ms' | 'share' | 'ratio' | 'violation';
   readonly better: 'lower' | 'higher';
-  readonly definition: string;
+  /** Absent: the result has the definition, as the release that measured it has worded it. */
+  readonly definition?: string;
   read(result: ChaosTestResults): Reading;
   /** The samples behind a reading, in a few words. */
   basis(reading: Reading): string;
@@ -37,20 +40,28 @@ export const keyMetrics: readonly KeyMetric[] = [
     title: 'MTTR',
     unit: 'ms',
     better: 'lower',
-    definition:
-      'Mean length of an outage. In an outage, timely responses fall below 90 % of their share before the faults. Timely means within ten times the median latency before the faults, or within 50 ms.',
-    // A bound on the MTBF shows that outages were looked for, and that none was found.
-    read: ({ summary }) => (summary.mtbf.atLeast ? { value: 0, n: 0 } : readingOf(summary.mttr)),
+    read: ({ summary: { metrics } }) => ({
+      ...readingOf(metrics.mttr),
+      // A bound on the MTBF shows that outages were looked for, and that none was found.
+      ...(metrics.mttr.n === 0 && (metrics.mtbf.atLeast ?? 0) > 0 && { isNone: true }),
+    }),
     basis: ({ n: samples }) => (samples === 0 ? 'no outage' : `mean of ${counted(samples, 'outage')}`),
+  },
+  {
+    name: 'longestOutage',
+    title: 'Longest outage',
+    unit: 'ms',
+    better: 'lower',
+    read: ({ summary }) => readingOf(summary.metrics.longestOutage),
+    basis: ({ value, n: samples }) =>
+      value === null ? 'an outage had not ended' : samples === 0 ? 'no outage' : `of ${counted(samples, 'outage')}`,
   },
   {
     name: 'mtbf',
     title: 'MTBF',
     unit: 'ms',
     better: 'higher',
-    definition:
-      'Time without an outage ÷ outages, during faults and recovery. It depends on how often faults were injected, and does not predict failures in normal operation.',
-    read: ({ summary }) => (summary.mtbf.atLeast === 0 ? { value: null, n: 0 } : readingOf(summary.mtbf)),
+    read: ({ summary: { metrics } }) => (metrics.mtbf.atLeast === 0 ? { value: null, n: 0 } : readingOf(metrics.mtbf)),
     basis: ({ n: samples }) => (samples === 0 ? 'no outage' : 'under injected faults'),
   },
   {
@@ -59,7 +70,7 @@ export const keyMetrics: readonly KeyMetric[] = [
     unit: 'share',
     better: 'higher',
     definition: 'Successful requests ÷ all requests, during faults and recovery. A timeout is no success.',
-    read: ({ summary }) => readingOf(summary.availability),
+    read: ({ summary }) => readingOf(summary.metrics.availability),
     basis: ({ n: samples }) => `of ${counted(samples, 'request')}`,
   },
   {
@@ -96,6 +107,7 @@ export const keyMetrics: readonly KeyMetric[] = [
 
 /** A reading as people read it; null where nothing was measured. */
 export function readingText({ unit }: KeyMetric, reading: Reading): string | null {
+  if (reading.isNone) return 'none';
   if (reading.value === null && reading.atLeast === undefined) return null;
   // Faults make nothing faster: a smaller ratio is noise, or the slow requests have failed.
   if (unit === 'ratio' && reading.value !== null && reading.value <= 1) return 'none';

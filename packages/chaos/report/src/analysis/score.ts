@@ -1,17 +1,20 @@
 import type { ChaosTestResults, ExperimentResult, MeasuredMetric } from '@qflow/core';
+import { isSimulatedPass } from '../attempts.ts';
 import { detailsOf } from '../details.ts';
 
 const definition =
-  'Mean over the experiments that were begun, from 0 to 100: nothing unless one passed; for a pass 50, and up to 50 more by the share of operations that were served under faults. Runs without faults and experiments that could not be run are left out.';
+  'Mean over the experiments that were begun, from 0 to 100: nothing unless one passed; for a pass 50, and up to 50 more by the share of operations that were served under faults. Runs without faults, passes from a simulated attempt and experiments that could not be run are left out.';
 
 /**
  * One number for how a system came through. Whatever shows nothing counts like a failure, so that a verdict that is lost never
  * raises it.
  */
 export function resilienceScore(result: ChaosTestResults): MeasuredMetric {
-  const counted = detailsOf(result).filter((detail) => detail.verdict !== 'not-runnable' && !isUnharmedPass(detail));
+  const harmed = detailsOf(result).filter((detail) => detail.verdict !== 'not-runnable' && !isUnharmedPass(detail));
+  const counted = harmed.filter((detail) => !isSimulatedPass(detail));
   const base = { unit: 'of 100', n: counted.length, interval: null, definition };
-  if (counted.length === 0) return { ...base, value: null, reason: 'no fault was injected' };
+  if (harmed.length === 0) return { ...base, value: null, reason: 'no fault was injected' };
+  if (counted.length === 0) return { ...base, value: null, reason: 'all passes are from simulated attempts' };
   const sum = counted.reduce((total, detail) => total + pointsOf(detail), 0);
   // Rounded down: only a perfect run is perfect.
   return { ...base, value: Math.floor(sum / counted.length + 1e-9) };

@@ -1,5 +1,6 @@
 import type { ChaosVerdict } from '@qflow/core';
 import { headlines } from '../details.ts';
+import { areDefinedAlike } from './definitions.ts';
 import { signedRankTest } from './rank-tests.ts';
 import { areComparable, type RunRecord } from './record.ts';
 
@@ -29,6 +30,8 @@ export interface Comparison {
   /** Of the sign test, exact and two-sided, over experiments that got worse or better. */
   readonly probability: number;
   readonly figures: readonly FigureChange[];
+  /** The metrics that are left out of `figures`, since the two runs define them differently. */
+  readonly redefined: readonly string[];
   readonly onlyBefore: readonly string[];
   readonly onlyLater: readonly string[];
   /** Whether system, environment and settings were the same. */
@@ -67,11 +70,14 @@ export function compared(before: RunRecord, later: RunRecord): Comparison {
     };
   });
 
+  const shared = figures.filter((figure) => figure.pairs > 0);
+  const redefined = shared.map(({ metric }) => metric).filter((metric) => !areDefinedAlike(metric, before, later));
   const paired = new Set(pairs.map(({ now }) => now.id));
   return {
     changes,
     probability: signedRankTest(changes.map((change) => Math.sign(worsening(change)))),
-    figures: figures.filter((figure) => figure.pairs > 0),
+    figures: shared.filter(({ metric }) => !redefined.includes(metric)),
+    redefined,
     onlyBefore: before.experiments.map(({ id }) => id).filter((id) => !paired.has(id)),
     onlyLater: later.experiments.map(({ id }) => id).filter((id) => !paired.has(id)),
     isAlike: areComparable(before, later),

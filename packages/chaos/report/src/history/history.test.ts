@@ -123,6 +123,43 @@ describe('the trend', () => {
   });
 });
 
+test('the trend keeps an experiment that the last run lacks, whatever its settings, but none of another system', () => {
+  const other = runs({ c: 'f' }, { target: { name: 'etcd', version: '3', digest: null } });
+  const records = [...other, ...runs({ a: 'pppppfffff' }), ...runs({ b: 'p' }, { settings: { intensity: 1 } })];
+
+  expect(trendOf(records)).toMatchObject([{ id: 'a', worse: [{ what: 'failures' }] }, { id: 'b' }]);
+  expect(trendOf(records, [{ id: 'b' }])).toMatchObject([{ id: 'b' }]);
+});
+
+describe('figures of another definition', () => {
+  /** Ten runs, in which the MTTR and the p99 have this value. */
+  const measuring = (value: number, mttr?: string): readonly RunRecord[] =>
+    runs({ a: 'p'.repeat(10) }, mttr === undefined ? {} : { definitions: { mttr, latencyP99Harm: 'The p99.' } }).map(
+      (run) => ({
+        ...run,
+        experiments: run.experiments.map((one) => ({ ...one, figures: { mttr: value, latencyP99Harm: value } })),
+      }),
+    );
+  const cases = [
+    { before: 'By outage.', later: 'By fault.', redefined: ['mttr'], kept: ['latencyP99Harm'] },
+    { before: undefined, later: 'By fault.', redefined: ['mttr'], kept: ['latencyP99Harm'] },
+    { before: 'By fault.', later: 'By fault.', redefined: [], kept: ['mttr', 'latencyP99Harm'] },
+    { before: undefined, later: undefined, redefined: [], kept: ['mttr', 'latencyP99Harm'] },
+  ];
+
+  test.for(cases)('are left out of the trend: $before, then $later', ({ before, later, redefined, kept }) => {
+    const trends = trendOf([...measuring(1, before), ...measuring(9, later).slice(5)]);
+
+    expect(trends).toMatchObject([{ redefined, worse: kept.map((what) => ({ what })) }]);
+  });
+
+  test.for(cases)('are left out of a comparison: $before, then $later', ({ before, later, redefined, kept }) => {
+    const comparison = compared(measuring(1, before)[0]!, measuring(9, later)[0]!);
+
+    expect(comparison).toMatchObject({ redefined, figures: kept.map((metric) => ({ metric })) });
+  });
+});
+
 test('two runs are compared by verdicts, and by figures over all experiments', () => {
   const [before] = runs({ a: 'p', b: 'p', c: 'f', d: 'p' }, {}, [10]);
   const [later] = runs({ a: 'f', b: 'p', c: 'p', e: 'p' }, {}, [12]);
@@ -137,6 +174,7 @@ test('two runs are compared by verdicts, and by figures over all experiments', (
       { metric: 'availability', title: 'available', pairs: 3, greater: 0, smaller: 0, probability: 1 },
       { metric: 'latencyP99Harm', title: 'p99', pairs: 3, greater: 3, smaller: 0, probability: 0.25 },
     ],
+    redefined: [],
     onlyBefore: ['d'],
     onlyLater: ['e'],
     isAlike: true,

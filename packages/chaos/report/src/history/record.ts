@@ -1,8 +1,10 @@
 import { type ChaosTestResults, testedPathSchema, verdictSchema } from '@qflow/core';
 import * as z from 'zod';
 import { keyMetrics, readingSchema } from '../analysis/key-metrics.ts';
+import { isSimulatedPass } from '../attempts.ts';
 import { endpointVerdicts } from '../cases/endpoints.ts';
 import { detailsOf, headlines } from '../details.ts';
+import { definitionsOf } from './definitions.ts';
 import { testedPathsOf } from './tested-paths.ts';
 
 /** What later runs know of a run: small, so that a thousand of them are read at once. Fields may be added, none is taken away. */
@@ -21,6 +23,10 @@ export const recordSchema = z.object({
   seed: z.number(),
   settings: z.record(z.string(), z.unknown()),
   exitCode: z.number(),
+  /** The kill switch aborted some of its experiments. */
+  isHalted: z.literal(true).optional(),
+  /** Of `metrics` and of the `figures` of the experiments, by name. Absent up to 0.7.0. */
+  definitions: z.record(z.string(), z.string()).optional(),
   /** The key metrics of the whole run. */
   metrics: z.record(z.string(), readingSchema).optional(),
   experiments: z.array(
@@ -41,6 +47,12 @@ export const recordSchema = z.object({
 });
 export type RunRecord = z.infer<typeof recordSchema>;
 
+/** A pass from a simulated attempt, as a real run's record has it. So it counts in no trend or comparison, and clears no failure. */
+export const simulatedPass = {
+  verdict: 'inconclusive',
+  reason: 'the host was starved, and it passed only in simulation',
+} as const;
+
 export const recordOf = (result: ChaosTestResults): RunRecord => {
   const { id, startedAt, durationMs, environment, target, seed, settings } = result.run;
   return {
@@ -49,11 +61,12 @@ export const recordOf = (result: ChaosTestResults): RunRecord => {
     ...{ id, startedAt, durationMs, version: result.version, environment, target, seed, settings },
     ...sourceOf(result.run),
     exitCode: result.exitCode,
+    ...(result.run.isHalted && { isHalted: true }),
+    definitions: definitionsOf(result),
     metrics: Object.fromEntries(keyMetrics.map(({ name, read }) => [name, read(result)])),
     experiments: detailsOf(result).map((detail) => ({
       id: detail.id,
-      verdict: detail.verdict,
-      reason: detail.reason,
+      ...(isSimulatedPass(detail) ? simulatedPass : { verdict: detail.verdict, reason: detail.reason }),
       ...(detail.isCausedBySystem ? { isCausedBySystem: true as const } : {}),
       seed: detail.seed,
       ...(detail.endpoints && { endpoints: endpointVerdicts(detail), paths: testedPathsOf(detail) }),
@@ -74,10 +87,14 @@ export type Conditions = Pick<RunRecord, 'environment' | 'settings' | 'source'> 
   readonly target: { readonly name: string };
 };
 
-/** Runs of one system in one environment under the same settings. A record without a source matches any. */
-export const areComparable = (one: Conditions, other: Conditions): boolean =>
-  conditionsOf(one) === conditionsOf(other) &&
+/** A record without a source matches any. */
+export const areOfOneSystem = (one: Conditions, other: Conditions): boolean =>
+  one.target.name === other.target.name &&
   (one.source === undefined || other.source === undefined || one.source === other.source);
 
-const conditionsOf = ({ environment, target, settings }: Conditions): string =>
-  JSON.stringify([environment, target.name, Object.entries(settings).sort(([one], [other]) => (one < other ? -1 : 1))]);
+/** Runs of one system in one environment under the same settings. */
+export const areComparable = (one: Conditions, other: Conditions): boolean =>
+  areOfOneSystem(one, other) && conditionsOf(one) === conditionsOf(other);
+
+const conditionsOf = ({ environment, settings }: Conditions): string =>
+  JSON.stringify([environment, Object.entries(settings).sort(([one], [other]) => (one < other ? -1 : 1))]);

@@ -1,8 +1,9 @@
-import type { ChaosVerdict } from '@qflow/core';
+import { type ChaosVerdict, groupBy } from '@qflow/core';
 import { mean, median } from 'es-toolkit/math';
 import { headlines } from '../details.ts';
+import { areDefinedAlike, definitionIn } from './definitions.ts';
 import { holm, rankSumTest } from './rank-tests.ts';
-import { areComparable, type RunRecord } from './record.ts';
+import { areComparable, areOfOneSystem, type RunRecord } from './record.ts';
 
 /** With which numbers changes are looked for. Every output that rests on them says them. */
 export const trendParameters = { recent: 5, before: 25, alpha: 0.05 } as const;
@@ -31,6 +32,8 @@ export interface ExperimentTrend {
   /** The oldest first. */
   readonly verdicts: readonly PastVerdict[];
   readonly worse: readonly Change[];
+  /** The metrics of which earlier figures are left out, since those have another definition. */
+  readonly redefined: readonly string[];
   /** Null where it did not both fail and pass with one build of the target, or it got worse. */
   readonly flaky: { readonly failed: number; readonly runs: number; readonly probability: number } | null;
 }
@@ -41,25 +44,33 @@ type Outcome = RunRecord['experiments'][number] & { readonly run: RunRecord };
 const isBetterHigh: ReadonlySet<string> = new Set(['availability']);
 
 /**
- * How each experiment of the last run went in the runs before it under the same conditions. What got worse is found by an
+ * How each experiment of the last run's system went, under the conditions of its own latest run. What got worse is found by an
  * exact one-sided rank-sum test of the last runs against those before, with Holm's correction over all such tests.
+ * @param only limits it to these experiments
  */
-export function trendOf(records: readonly RunRecord[]): readonly ExperimentTrend[] {
+export function trendOf(
+  records: readonly RunRecord[],
+  only?: readonly { readonly id: string }[],
+): readonly ExperimentTrend[] {
   const last = records.at(-1);
   if (last === undefined) return [];
-  const comparable = records.filter((record) => areComparable(record, last));
-  const outcomesOf = new Map<string, Outcome[]>(last.experiments.map(({ id }) => [id, []]));
-  for (const run of comparable) {
-    for (const experiment of run.experiments) outcomesOf.get(experiment.id)?.push({ ...experiment, run });
-  }
-  const experiments = [...outcomesOf].map(([id, outcomes]) => ({ id, outcomes, changes: changesIn(outcomes) }));
+  const ofSystem = records
+    .filter((run) => areOfOneSystem(run, last))
+    .flatMap((run) => run.experiments.map((experiment): Outcome => ({ ...experiment, run })))
+    .filter(({ id }) => only?.some((one) => one.id === id) ?? true);
+  const experiments = [...groupBy(ofSystem, ({ id }) => id)].map(([id, own]) => {
+    const outcomes = own.filter(({ run }) => areComparable(run, own.at(-1)!.run));
+    const figures = headlines.map(({ metric }) => figuresOf(metric, outcomes));
+    const redefined = figures.filter(({ isRedefined }) => isRedefined).map(({ what }) => what);
+    return { id, outcomes, redefined, changes: [failuresOf(outcomes), ...figures].flatMap(changeIn) };
+  });
 
   const all = experiments.flatMap(({ changes }) => changes);
   const shown = holm(
     all.map(({ probability }) => probability),
     trendParameters.alpha,
   );
-  return experiments.map(({ id, outcomes, changes }) => {
+  return experiments.map(({ id, outcomes, redefined, changes }) => {
     const worse = changes.filter((change) => shown[all.indexOf(change)]);
     return {
       id,
@@ -70,30 +81,44 @@ export function trendOf(records: readonly RunRecord[]): readonly ExperimentTrend
         ...(isCausedBySystem && { isCausedBySystem }),
       })),
       worse,
+      redefined,
       flaky: worse.some(({ what }) => what === 'failures') ? null : flakinessOf(outcomes),
     };
   });
 }
 
-/** One test for the verdicts, and one for each figure that enough runs have. */
-function changesIn(outcomes: readonly Outcome[]): readonly Change[] {
-  const failures = outcomes.flatMap(({ verdict }) => (verdict === 'fail' ? [1] : verdict === 'pass' ? [0] : []));
-  const figures = headlines.map(({ metric }) => ({
-    what: metric as string,
-    values: outcomes.flatMap(({ figures: found }) => found[metric] ?? []),
-  }));
-  return [{ what: 'failures', values: failures }, ...figures].flatMap(({ what, values }): readonly Change[] => {
-    const later = values.slice(-trendParameters.recent);
-    const before = values.slice(-trendParameters.recent - trendParameters.before, -trendParameters.recent);
-    if (before.length === 0 || later.length < trendParameters.recent) return [];
-    const sign = isBetterHigh.has(what) ? -1 : 1;
-    const probability = rankSumTest(
-      before.map((value) => sign * value),
-      later.map((value) => sign * value),
-    );
-    const typical = what === 'failures' ? mean : median;
-    return [{ what, before: typical(before), later: typical(later), probability }];
-  });
+/** The values of one experiment that one test looks at, the oldest first. */
+interface Series {
+  readonly what: string;
+  readonly values: readonly number[];
+}
+
+const failuresOf = (outcomes: readonly Outcome[]): Series => ({
+  what: 'failures',
+  values: outcomes.flatMap(({ verdict }) => (verdict === 'fail' ? [1] : verdict === 'pass' ? [0] : [])),
+});
+
+/** The figures of a metric that have its latest definition. */
+function figuresOf(metric: string, outcomes: readonly Outcome[]): Series & { readonly isRedefined: boolean } {
+  const latest = outcomes.findLast(({ run }) => definitionIn(run, metric) !== undefined)?.run ?? {};
+  const measured = outcomes.filter(({ figures }) => typeof figures[metric] === 'number');
+  const alike = measured.filter(({ run }) => areDefinedAlike(metric, run, latest));
+  const values = alike.map(({ figures }) => figures[metric]!);
+  return { what: metric, values, isRedefined: alike.length < measured.length };
+}
+
+/** No test where too few runs have a value. */
+function changeIn({ what, values }: Series): readonly Change[] {
+  const later = values.slice(-trendParameters.recent);
+  const before = values.slice(-trendParameters.recent - trendParameters.before, -trendParameters.recent);
+  if (before.length === 0 || later.length < trendParameters.recent) return [];
+  const sign = isBetterHigh.has(what) ? -1 : 1;
+  const probability = rankSumTest(
+    before.map((value) => sign * value),
+    later.map((value) => sign * value),
+  );
+  const typical = what === 'failures' ? mean : median;
+  return [{ what, before: typical(before), later: typical(later), probability }];
 }
 
 /** The same build of the same system under the same conditions, once this way and once that. */

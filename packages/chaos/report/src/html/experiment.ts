@@ -3,7 +3,7 @@ import { recommendationsOf } from '../analysis/recommendations.ts';
 import { attemptLines, withAttempt } from '../attempts.ts';
 import { hasBroken, type headlinesIn, outcomeOf } from '../details.ts';
 import { distributionsOf } from '../distributions.ts';
-import { type ExperimentTrend, trendParameters } from '../history/trend.ts';
+import type { ExperimentTrend } from '../history/trend.ts';
 import { type Markup, markup } from '../markup.ts';
 import { duration, interval, measured } from '../quantities.ts';
 import { type Remark, remarksOf } from '../remarks.ts';
@@ -16,7 +16,7 @@ import { capital, readable } from '../story/wording.ts';
 import { anchorOf } from './anchor.ts';
 import { coverage } from './cases.ts';
 import { filterClasses } from './filter.ts';
-import { boundList, remarkBadge, signOf, verdictOf } from './marks.ts';
+import { boundList, remarkBadge, signOf, verdictOf, worseText } from './marks.ts';
 import { seriesParts } from './parts.ts';
 import { proof } from './proof.ts';
 import { smallTimeline } from './small-timeline.ts';
@@ -69,12 +69,8 @@ function lastRuns(trend: ExperimentTrend | undefined): Markup {
   if (trend === undefined || trend.verdicts.length < 2) return markup``;
   const last = trend.verdicts.slice(-runsShown);
   const { worse, flaky } = trend;
-  const { recent } = trendParameters;
   const found = [
-    ...worse.map(
-      ({ what, probability }) =>
-        `${what === 'failures' ? 'fails more often' : `${what} is worse`} in the last ${recent} runs than before (rank-sum test, p = ${probability.toPrecision(2)})`,
-    ),
+    ...worse.map(worseText),
     ...(flaky === null ? [] : [`flaky: failed ${flaky.failed} of ${flaky.runs} runs of this build`]),
   ];
   return markup` <small class="runs" title="${last.map(({ run, verdict }) => `${run}: ${verdict}`).join('\n')}">last runs ${last.map(({ verdict }) => signOf(verdict))}${found.length === 0 ? '' : markup` <b>${found.join('; ')}</b>`}</small>`;

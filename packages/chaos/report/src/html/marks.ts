@@ -1,4 +1,5 @@
 import type { ChaosVerdict } from '@qflow/core';
+import { type Change, trendParameters } from '../history/trend.ts';
 import { type Markup, markup } from '../markup.ts';
 import { duration, share } from '../quantities.ts';
 import type { Remark } from '../remarks.ts';
@@ -18,6 +19,9 @@ export const signOf = (verdict: ChaosVerdict): Markup => markup`<i class="sign $
 
 export const verdictOf = (verdict: ChaosVerdict): Markup =>
   markup`<span class="verdict ${verdict}"><i aria-hidden="true">${signs[verdict]}</i> ${verdict}</span>`;
+
+export const worseText = ({ what, probability }: Change): string =>
+  `${what === 'failures' ? 'got worse: fails more often' : `${what} is worse`} in the last ${trendParameters.recent} runs than before (rank-sum test, p = ${probability.toPrecision(2)})`;
 
 export const remarkBadge = ({ kind }: Remark): Markup =>
   markup`<span class="verdict ${kind === 'warning' ? 'inconclusive' : 'untested'}">${kind}</span>`;

@@ -5,6 +5,7 @@ import { resilienceScore } from '../analysis/score.ts';
 import { isOfEndpoints } from '../cases/overview.ts';
 import { behaviorsSeen, detailsOf, headlinesIn, worstFirst } from '../details.ts';
 import { headline } from '../headline.ts';
+import { definitionsOf } from '../history/definitions.ts';
 import { type RunRecord, recordOf } from '../history/record.ts';
 import { trendOf } from '../history/trend.ts';
 import { Markup, markup } from '../markup.ts';
@@ -28,6 +29,7 @@ export function page(result: ChaosTestResults, earlier: readonly RunRecord[]): s
   const details = worstFirst(detailsOf(result));
   const isBrief = isOfEndpoints(result);
   const hasTimeline = details.some(({ cases, phases }) => cases === undefined && phases.length > 0);
+  const definitions = definitionsOf(result);
   const styles = `${style}${filterStyle(detailsOf(result))}\n`;
   return markup`<!doctype html>
 <html lang="en">
@@ -49,7 +51,7 @@ ${auditRecord(result, earlier)}
 ${
   hasTimeline
     ? markup`<footer id="definitions" class="card"><h2>Definitions</h2>
-<dl>${keyMetrics.map(({ title, definition }) => markup`<dt>${title}</dt><dd>${definition}</dd>\n`)}</dl>
+<dl>${keyMetrics.map(({ name, title, definition = definitions[name] ?? '' }) => markup`<dt>${title}</dt><dd>${definition}</dd>\n`)}</dl>
 </footer>`
     : ''
 }
@@ -59,7 +61,7 @@ ${
 }
 
 function experimentsCard(result: ChaosTestResults, earlier: readonly RunRecord[], hasTimeline: boolean): Markup {
-  const trends = trendOf([...earlier, recordOf(result)]);
+  const trends = trendOf([...earlier, recordOf(result)], detailsOf(result));
   const details = worstFirst(detailsOf(result));
   const headlines = headlinesIn(details);
   return markup`<section id="experiments" class="card ${hasTimeline ? `figures-${headlines.length}` : 'untimed'}"><h2>Experiments</h2>

@@ -68,6 +68,9 @@ const charts = `
 svg { display: block; margin: 10px 0; overflow: hidden; } svg text { font-size: 12px; fill: var(--ink); } svg .tick { fill: var(--quiet); }
 .phase rect { fill: var(--well); } .phase.odd rect { fill: var(--rule); } .well { fill: var(--well); } .name { font-weight: 600; }
 .window { fill: var(--harm); opacity: 0.13; } .state rect { fill: var(--harm); opacity: 0.45; } .unproved rect { fill: none; stroke: var(--harm); stroke-dasharray: 3 2; }
+.outage { --mark: var(--fail); } .recovery { --mark: var(--aborted); } .interval rect { fill: var(--mark); fill-opacity: 0.7; }
+.interval.open rect { fill-opacity: 0.25; stroke: var(--mark); stroke-dasharray: 3 2; }
+.keys { display: flex; flex-wrap: wrap; gap: 0 16px; color: var(--quiet); font-size: 12px; } .keys :not(.open)::before { content: "■ "; color: var(--mark); }
 tspan.ok, tspan.p50, tspan.p99 { fill: var(--blue); } tspan.failed { fill: var(--fail); } tspan.unknown { fill: var(--inconclusive); } tspan { font-weight: 600; }
 .plot { margin: 0; } .floor { stroke: var(--rule); vector-effect: non-scaling-stroke; }
 .bar.ok { fill: var(--blue); } .bar.failed { fill: var(--fail); } .bar.unknown { fill: var(--unknown); }

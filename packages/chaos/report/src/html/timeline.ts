@@ -3,6 +3,7 @@ import { type Markup, markup } from '../markup.ts';
 import { duration } from '../quantities.ts';
 import { stateOf } from '../story/harm.ts';
 import { termFor } from '../terms.ts';
+import { intervalBands, intervalLanesOf, intervalLegend } from './intervals.ts';
 import { heightOf, type Panel, panels } from './panel.ts';
 import { scale, ticks } from './scale.ts';
 
@@ -17,7 +18,7 @@ interface Lane {
 }
 
 /**
- * What happened when, on one time axis: the phases, the state of each node that was harmed, and what the clients saw of it.
+ * What happened when, on one time axis: the phases, the state of each node that was harmed, the outages and recoveries, and what the clients saw of it.
  * Places are shares of the width and texts keep their size, so that it is read on a phone as on a wide screen.
  */
 export function timeline(detail: ExperimentResult): Markup {
@@ -27,18 +28,20 @@ export function timeline(detail: ExperimentResult): Markup {
 
   const x = scale(domain, [0, 100]);
   const lanes = lanesOf(detail.faults.filter(({ injectedAtMs }) => injectedAtMs !== null));
-  const plotsTop = lanesTop + lanes.length * laneHeight + 4;
+  const intervals = intervalLanesOf(detail);
+  const topOf = (lane: number): number => lanesTop + lane * laneHeight;
+  const plotsTop = topOf(lanes.length + intervals.length) + 4;
   const plots = series.length === 0 ? [] : panels(panelsOf(series), domain, plotsTop);
   const bottom = plotsTop + heightOf(plots.length);
   const windows = lanes.flatMap(({ faults }) => faults);
 
   return markup`<svg class="timeline" width="100%" height="${bottom + 20}" role="img" aria-label="Time line of ${detail.id}">
 ${detail.phases.map((phase, at) => phaseBand(phase, at, x))}
-${lanes.map((lane, at) => laneOf(lane, lanesTop + at * laneHeight, x))}
+${lanes.map(({ name, faults }, at) => laneOf(name, topOf(at), (top) => faults.map((fault) => stateBand(fault, top, x))))}${intervals.map((lane, at) => laneOf(lane.name, topOf(lanes.length + at), (top) => intervalBands(lane, top + 2, laneHeight - 4, x)))}
 ${plots}
 ${plots.length === 0 ? '' : [...new Set(windows)].map((fault) => markup`<rect class="window" x="${x(fault.injectedAtMs ?? 0)}%" y="${plotsTop}" width="${widthOf(fault, x)}%" height="${bottom - plotsTop}"/>\n`)}
 ${ticks(domain, 4).map((at) => markup`<text class="tick" x="${x(at)}%" y="${bottom + 16}" text-anchor="${x(at) < 5 ? 'start' : x(at) > 95 ? 'end' : 'middle'}">${duration(at)}</text>\n`)}
-</svg>`;
+</svg>${intervalLegend(intervals)}`;
 }
 
 function domainOf({ phases }: ExperimentResult, series: readonly SeriesBucket[]): readonly [number, number] | null {
@@ -79,8 +82,8 @@ function phaseBand(
   return markup`<g class="phase ${at % 2 === 0 ? 'even' : 'odd'}"><title>${termFor(phase)}: ${duration(startedAtMs)} to ${duration(endedAtMs)}</title><rect x="${x(startedAtMs)}%" y="0" width="${width}%" height="19"/>${label}</g>\n`;
 }
 
-function laneOf({ name, faults }: Lane, top: number, x: (atMs: number) => number): Markup {
-  return markup`<g class="lane"><rect class="well" x="0" y="${top + 2}" width="100%" height="${laneHeight - 4}"/>${faults.map((fault) => stateBand(fault, top, x))}<text class="name" x="4" y="${top + 14}">${name}</text></g>\n`;
+function laneOf(name: string, top: number, bandsAt: (top: number) => readonly Markup[]): Markup {
+  return markup`<g class="lane"><rect class="well" x="0" y="${top + 2}" width="100%" height="${laneHeight - 4}"/>${bandsAt(top)}<text class="name" x="4" y="${top + 14}">${name}</text></g>\n`;
 }
 
 function stateBand(fault: FaultRecord, top: number, x: (atMs: number) => number): Markup {

@@ -117,3 +117,18 @@ test('a pass that the system turns into no verdict is a regression, until there 
   expect(under('regression', unserved)).toBe(0);
   expect(under('regression', unserved, passed, failed)).toBe(0);
 });
+
+test('the failure of an experiment that this run lacks is no regression of this run', () => {
+  const before = known.runs[0]!.record;
+  const other = { ...before.experiments[0]!, id: 'own/other', verdict: 'fail' as const };
+  const record = { ...before, experiments: [...before.experiments, other] };
+
+  expect(exitCodeUnder('regression', ended(1), { ...known, runs: [{ record, directory: 'x' }] }, () => undefined)).toBe(
+    0,
+  );
+});
+
+test('a record tells a halt from a stop for safety', () => {
+  expect(recordOf({ ...result, run: { ...result.run, isHalted: true } }).isHalted).toBe(true);
+  expect(recordOf(ended(4)).isHalted).toBeUndefined();
+});

@@ -44,7 +44,7 @@ export function exitCodeUnder(
   }
   if (failOn === 'fail') return exitCode === 1 ? 1 : 0;
 
-  const found = regressionsIn(trendOf([...runs.map(({ record }) => record), recordOf(result)]));
+  const found = regressionsIn(trendOf([...runs.map(({ record }) => record), recordOf(result)], detailsOf(result)));
   for (const { experiment, why } of found) note(`Regression: ${experiment} ${why}`);
   if (found.length === 0 && exitCode === 1) note('No regression: what fails has failed before.');
   return found.length > 0 ? 1 : 0;

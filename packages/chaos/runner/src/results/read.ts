@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ChaosTestResults, resultSchema } from '@qflow/core';
-import { type RunRecord, recordOf, recordSchema } from '@qflow/report';
+import { migrateRecord, type RunRecord, recordOf, recordSchema } from '@qflow/report';
 import { sortBy } from 'es-toolkit/array';
 
 /** More than any test of the history looks at. */
@@ -63,7 +63,9 @@ function runsIn(directory: string, strange: Strange[]): readonly KeptRun[] | nul
   const records = join(directory, recordsFolder);
   const names = namesIn(records, 'files').filter((name) => name.endsWith('.json'));
   if (names.length > 0) {
-    return names.flatMap((name) => read(join(records, name), (found) => recordSchema.parse(found), directory, strange));
+    const parse = (found: unknown) =>
+      migrateRecord(recordSchema.parse(found), () => readResult(join(directory, 'result.json')));
+    return names.flatMap((name) => read(join(records, name), parse, directory, strange));
   }
   const files = namesIn(directory, 'files');
   // A directory may have a result without a record.

@@ -1,5 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { verdictSchema } from '@qflow/core';
+import { printResult } from '@qflow/report';
+import { readResult } from '@qflow/runner/results';
 import * as z from 'zod';
 import { Refusal } from '../serve/refusal.ts';
 import { selectExperiments } from '../serve/select.ts';
@@ -47,12 +49,19 @@ export function runRoutes(service: Service): readonly Route[] {
     };
   }
 
-  const file = (name: 'report.html' | 'result.json') => (call: Call) => {
+  function pathOf(call: Call, name: 'report.html' | 'result.json'): string {
     const run = find(call.parameter);
     const path = archive.fileOf(run, name);
     if (path === null) throw new Refusal(409, `this run is ${run.status}, and has no ${name}`);
-    return createReadStream(path);
-  };
+    return path;
+  }
+
+  /** A client gets today's form, whichever release has written the file. */
+  function resultOf(call: Call): string {
+    const result = readResult(pathOf(call, 'result.json'));
+    if (result === undefined) throw new Refusal(409, 'the result.json of this run is damaged, or of a later version');
+    return printResult(result);
+  }
 
   return [
     route({
@@ -114,7 +123,7 @@ export function runRoutes(service: Service): readonly Route[] {
       path: '/api/v1/runs/{id}/result',
       summary: 'Get the result.json of a run',
       json: z.looseObject({}),
-      handle: file('result.json'),
+      handle: resultOf,
     }),
     route({
       ...ofOneFile,
@@ -123,7 +132,7 @@ export function runRoutes(service: Service): readonly Route[] {
       path: '/api/v1/runs/{id}/report',
       summary: 'Get the report.html of a run',
       text: 'text/html',
-      handle: file('report.html'),
+      handle: (call) => createReadStream(pathOf(call, 'report.html')),
     }),
   ];
 }

@@ -1,7 +1,11 @@
 import { once } from 'node:events';
+import { copyFileSync, writeFileSync } from 'node:fs';
 import { type IncomingMessage, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import type { ChaosVerdict } from '@qflow/core';
+import type { RunRecord } from '@qflow/report';
 import { expect, onTestFinished, test } from 'vitest';
 import { eachMinute, fakeHost } from '../testing/fake-host.ts';
 import { MAX_LISTENERS } from './events-route.ts';
@@ -149,4 +153,66 @@ test('the page shows runs of the command line, and escapes text from outside', a
 
   for (const name of ['runs', 'notices', 'log']) expect(parts[name]).toContain('&lt;b&gt;why');
   expect(JSON.stringify(parts)).not.toContain('<b>why');
+});
+
+const storedResult = new URL('../../../report/fixtures/result.json', import.meta.url);
+
+test("a result of an earlier release is served in today's form, and a damaged one is refused", async () => {
+  const { call, writeResult, results } = await served();
+  writeResult('old', 'fail', 1);
+
+  copyFileSync(storedResult, join(results, 'old/result.json'));
+  expect((await call('GET runs/old/result')).body.summary).toMatchObject({ mttr: 412, availability: 85.7 });
+
+  writeFileSync(join(results, 'old/result.json'), '{');
+  expect(await call('GET runs/old/result')).toMatchObject({
+    status: 409,
+    body: { error: expect.stringContaining('damaged') },
+  });
+});
+
+type PastRun = readonly [experiment: string, verdict: ChaosVerdict, changes?: Partial<RunRecord>];
+
+/** The dashboard after these runs, whose ids are `run-0`, `run-1` and so on. */
+async function dashboardAfter(...runs: readonly PastRun[]): Promise<string> {
+  const { call, writeResult, results } = await served();
+  for (const [at, [id, verdict, changes]] of runs.entries()) {
+    const experiments = [{ id, verdict, reason: 'because', seed: 1, figures: {} }];
+    const startedAt = new Date(Date.UTC(2027, 0, 1, at)).toISOString();
+    writeResult(`run-${at}`, verdict, verdict === 'aborted' ? 4 : 0, { experiments, startedAt, ...changes });
+    copyFileSync(storedResult, join(results, `run-${at}/result.json`));
+  }
+  return (await call('GET /page/history')).body.parts.dashboard;
+}
+
+test('after a halt, the dashboard still shows the run that failed', async () => {
+  const dashboard = await dashboardAfter(['a/one', 'fail'], ['a/one', 'aborted', { isHalted: true }]);
+
+  expect(dashboard).toContain('Latest complete run <a href="#run=run-0">');
+});
+
+test.for<PastRun>([
+  ['a/one', 'aborted'],
+  ['a/one', 'inconclusive'],
+  ['a/one', 'pass', { environment: 'simulation' }],
+  ['a/two', 'pass'],
+])('a failure stays on the dashboard after a run with %s: %s', async (later) => {
+  const dashboard = await dashboardAfter(['a/one', 'fail'], later);
+
+  expect(dashboard).toMatch(/Known problems.*"#run=run-0#a-one">a\/one<\/a>: failed on 2027-01-01 00:00 UTC/);
+  expect(dashboard).toContain('aria-label="a/one: fail"');
+});
+
+test('a pass takes a failure off the dashboard', async () => {
+  expect(await dashboardAfter(['a/one', 'fail'], ['a/one', 'pass'], ['a/two', 'pass'])).not.toMatch(
+    /Known problems|a\/one: fail/,
+  );
+});
+
+test('the dashboard names an experiment that got worse, although the last run lacks it', async () => {
+  const fiveTimes = (verdict: ChaosVerdict) => Array<PastRun>(5).fill(['a/one', verdict]);
+
+  const dashboard = await dashboardAfter(...fiveTimes('pass'), ...fiveTimes('fail'), ['a/two', 'pass']);
+
+  expect(dashboard).toMatch(/a\/one<\/a>: .*got worse/);
 });

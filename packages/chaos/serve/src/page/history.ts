@@ -1,5 +1,14 @@
 import type { ChaosTestResults } from '@qflow/core';
-import { dashboard, duration, latestVerdicts, type Markup, markup, type RunRecord, verdictOf } from '@qflow/report';
+import {
+  dashboard,
+  duration,
+  knownProblems,
+  latestVerdicts,
+  type Markup,
+  markup,
+  type RunRecord,
+  verdictOf,
+} from '@qflow/report';
 import { readResult } from '@qflow/runner/results';
 import type { Archive } from '../state/archive.ts';
 import { describeEntry, type Entry } from '../state/audit-log.ts';
@@ -14,21 +23,23 @@ const reportUrl = (id: string): string => `#run=${id}`;
 /** The script fills it in, in the reader's time zone. */
 const time = (at: string): Markup => markup`<time datetime="${at}"></time>`;
 
-/** The dashboard of the latest run, and the latest verdicts where that run left experiments out. */
+/** The dashboard of the latest run, with the problems and the verdicts that only earlier runs show. */
 export function overview(all: readonly RunRecord[], archive: Archive): Markup {
-  // A run that a person stopped must not hide the failure before it.
+  // A run that a person stopped or halted must not hide the failure before it.
   const records = all.filter(
-    ({ exitCode, experiments }) => exitCode < SIGNALLED || experiments.some(({ verdict }) => verdict === 'fail'),
+    ({ exitCode, isHalted, experiments }) =>
+      (exitCode < SIGNALLED && !isHalted) || experiments.some(({ verdict }) => verdict === 'fail'),
   );
   const latest = records.at(-1);
   if (latest === undefined) {
     return markup`<div class="empty"><h1>No results yet</h1><p class="quiet">The dashboard appears after the first complete run.</p></div>`;
   }
   const result = resultOf(latest, archive);
-  const tested = new Set(records.flatMap(({ experiments }) => experiments.map(({ id }) => id)));
+  const shown = result === null ? undefined : latest;
   const caption = markup`<p class="caption">Latest complete run <a href="${reportUrl(latest.id)}">Open its report</a></p>`;
-  return markup`${result === null ? '' : [caption, dashboard(result, records.slice(0, -1), reportUrl(latest.id))]}
-${result === null || tested.size > latest.experiments.length ? latestVerdicts(records, reportUrl) : ''}`;
+  return markup`${knownProblems(records, shown, reportUrl)}
+${result === null ? '' : [caption, dashboard(result, records.slice(0, -1), reportUrl(latest.id))]}
+${latestVerdicts(records, shown, reportUrl)}`;
 }
 
 /** Null if the file is gone or damaged. */

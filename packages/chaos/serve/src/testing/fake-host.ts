@@ -50,7 +50,7 @@ export function fakeHost(given: Partial<Setup> = {}) {
     ...given,
   };
 
-  function writeResult(id: string, verdict: ChaosVerdict, exitCode: number): void {
+  function writeResult(id: string, verdict: ChaosVerdict, exitCode: number, changes: Partial<RunRecord> = {}): void {
     const record: RunRecord = {
       ...{
         format: 'qflow-chaos-record',
@@ -63,6 +63,7 @@ export function fakeHost(given: Partial<Setup> = {}) {
       ...{ id, exitCode, startedAt: new Date().toISOString(), durationMs: 1 },
       target: { name: 'notes', version: '1', digest: null },
       experiments: [{ id: 'a/one', verdict, reason: '<b>why</b>', seed: 1, figures: { mttr: 1_500 } }],
+      ...changes,
     };
     for (const folder of ['history', 'a/one']) mkdirSync(join(results, id, folder), { recursive: true });
     writeFileSync(join(results, id, 'history', `${id}.json`), JSON.stringify(record));

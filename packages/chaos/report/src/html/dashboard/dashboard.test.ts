@@ -5,6 +5,7 @@ import { expect, test } from 'vitest';
 import { objectivesOf } from '../../analysis/objectives.ts';
 import { topologyOf } from '../../analysis/topology.ts';
 import { untestedIn } from '../../analysis/untested.ts';
+import { summary } from '../../console/summary.ts';
 import { recordOf } from '../../history/record.ts';
 import { findings } from './findings.ts';
 import { layoutOf } from './map-layout.ts';
@@ -154,4 +155,40 @@ test('the tiles keep added downtime apart from that under faults, and show no sp
 
   expect(text).toContain('<b>1.4 s</b><small>beside 9 s under faults</small>');
   expect(text).toContain('<h2>Degradation</h2>\n<b>none</b>');
+});
+
+test.for([
+  [{ value: 900, n: 2 }, { value: 1_500, n: 2 }, '900 ms', '1.5 s'],
+  [{ value: null, atLeast: 900, n: 2 }, { value: null, atLeast: 1_500, n: 2 }, '> 900 ms', '> 1.5 s'],
+  [{ value: null, n: 0 }, { value: 0, n: 0 }, 'none', '0 ms'],
+] as const)(
+  'the longest outage stands beside the MTTR, in the console and in the tiles (%#)',
+  ([mean, longest, ...texts]) => {
+    const result = structuredClone(fixture);
+    const { mttr, mtbf, longestOutage } = result.summary.metrics;
+    Object.assign(mttr, mean);
+    Object.assign(longestOutage, longest);
+    if (mean.n === 0) mtbf.atLeast = 5_000;
+
+    const shown = [...tiles(recordOf(result), []).text.matchAll(/<h2>(.*)<\/h2>\n<b>(.*?)<\/b>/g)];
+
+    expect(shown.slice(0, 2).map(([, title, text]) => [title, text!.replace('&gt;', '>')])).toEqual([
+      ['MTTR', texts[0]],
+      ['Longest outage', texts[1]],
+    ]);
+    expect(summary(result, { width: undefined, colors: false })).toMatch(
+      new RegExp(`^MTTR +${texts[0]} .*\nLongest outage +${texts[1]} `, 'm'),
+    );
+  },
+);
+
+test('a tile has no trend against figures of another definition, and says so', () => {
+  const now = recordOf(fixture);
+  const { definitions, ...stored } = now;
+  const metrics = { mttr: { value: 100, n: 9 }, availability: { value: 0.5, n: 9 } };
+
+  const [mttr, availability] = tiles(now, [{ ...stored, id: 'before', metrics }]).text.split('</section>');
+
+  expect(mttr).toContain('<div class="trend"><small>no trend: defined differently before</small></div>');
+  expect(availability).toContain('from 50 %');
 });

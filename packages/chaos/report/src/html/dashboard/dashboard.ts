@@ -39,15 +39,6 @@ ${details.length > 0 && details.every(({ cases }) => cases !== undefined) ? '' :
 </div>`;
 }
 
-/** The latest verdict of each experiment in these runs, the oldest first. `reportUrlOf` takes the id of a run. */
-export function latestVerdicts(records: readonly RunRecord[], reportUrlOf: (run: string) => string): Markup {
-  const latest = new Map(records.flatMap((run) => run.experiments.map((one) => [one.id, { one, run }] as const)));
-  return grid(
-    'Latest verdicts',
-    [...latest.values()].map(({ one, run }) => ({ ...one, href: `${reportUrlOf(run.id)}#${anchorOf(one)}` })),
-  );
-}
-
 function factsOf(result: ChaosTestResults): readonly string[] {
   const { target, environment, audit, durationMs, startedAt } = result.run;
   const faults = detailsOf(result).flatMap(verifiedFaults).length;

@@ -16,7 +16,7 @@ h1 .sign { display: inline-block; width: 28px; margin-right: 4px; border-radius:
 .cells span { display: -webkit-box; -webkit-box-orient: vertical; -webkit-line-clamp: 2; overflow: hidden; }
 
 .tiles { display: flex; flex-wrap: wrap; gap: 12px; }
-.tile { display: flex; flex: 1 1 135px; flex-direction: column; margin: 0; padding: 12px 14px; }
+.tile { display: flex; flex: 1 1 135px; flex-direction: column; min-width: min-content; margin: 0; padding: 12px 14px; }
 .card.tile h2 { margin: 0; color: var(--quiet); font-size: 13px; }
 .tile b { font-size: clamp(16px, 1.75vw, 23px); line-height: 1.3; letter-spacing: -0.02em; white-space: nowrap; } .tile.fail b { color: var(--fail); }
 .trend { display: flex; flex-wrap: wrap; align-items: center; justify-content: space-between; min-height: 26px; margin-top: auto; }

@@ -1,4 +1,5 @@
 import { type KeyMetric, keyMetrics, type Reading, readingText } from '../../analysis/key-metrics.ts';
+import { areDefinedAlike, definitionIn } from '../../history/definitions.ts';
 import { areComparable, type RunRecord } from '../../history/record.ts';
 import { type Markup, markup } from '../../markup.ts';
 import { scale } from '../scale.ts';
@@ -12,13 +13,7 @@ export function tiles(record: RunRecord, earlier: readonly RunRecord[]): Markup 
   const before = earlier.filter(
     (run) => run.id !== record.id && areComparable(run, record) && experimentsOf(run) === experiments,
   );
-  const runs = [...before, record].slice(-RUNS_SHOWN);
-  return markup`<div class="tiles">${keyMetrics.map((metric) =>
-    tile(
-      metric,
-      runs.map(({ metrics }) => metrics?.[metric.name] ?? unmeasured),
-    ),
-  )}</div>`;
+  return markup`<div class="tiles">${keyMetrics.map((metric) => tile(metric, record, before.slice(1 - RUNS_SHOWN)))}</div>`;
 }
 
 const experimentsOf = ({ experiments }: RunRecord): string =>
@@ -28,14 +23,22 @@ const experimentsOf = ({ experiments }: RunRecord): string =>
     .sort()
     .join();
 
-function tile(metric: KeyMetric, readings: readonly Reading[]): Markup {
-  const latest = readings.at(-1) ?? unmeasured;
+function tile(metric: KeyMetric, record: RunRecord, before: readonly RunRecord[]): Markup {
+  const readingIn = ({ metrics }: RunRecord): Reading => metrics?.[metric.name] ?? unmeasured;
+  const alike = before.filter((run) => areDefinedAlike(metric.name, run, record));
+  const readings = [...alike, record].map(readingIn);
+  const latest = readingIn(record);
   const text = readingText(metric, latest);
   if (text === null) return markup``;
   const isViolated = metric.unit === 'violation' && (latest.value ?? 0) > 0;
-  return markup`<section class="card tile${isViolated ? ' fail' : ''}" title="${metric.definition}"><h2>${metric.title}</h2>
+  const definition = metric.definition ?? definitionIn(record, metric.name) ?? '';
+  const trend =
+    alike.length === 0 && before.length > 0
+      ? markup`<small>no trend: defined differently before</small>`
+      : change(metric, readings.at(-2) ?? unmeasured, latest);
+  return markup`<section class="card tile${isViolated ? ' fail' : ''}" title="${definition}"><h2>${metric.title}</h2>
 <b>${text}</b><small>${metric.basis(latest)}</small>
-<div class="trend">${change(metric, readings.at(-2) ?? unmeasured, latest)}${sparkline(readings)}</div></section>\n`;
+<div class="trend">${trend}${sparkline(readings)}</div></section>\n`;
 }
 
 function change(metric: KeyMetric, previous: Reading, latest: Reading): Markup {
