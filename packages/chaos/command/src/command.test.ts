@@ -379,15 +379,19 @@ test('results have a directory of their own where none is named', async () => {
   expect(readdirSync(join(place, 'results', run))).toContain('result.json');
 });
 
-test('the quick set runs in simulation where it cannot run on real processes, and says so', async () => {
+test('on request, the quick set runs in simulation where it cannot run on real processes, and says so', async () => {
   unfit = 'this machine has no processes';
-  const { exitCode, out } = await ran('run --quick --seed 1 --out out');
+  const { exitCode, out, error } = await ran('run --quick --simulation-fallback --seed 1 --out out');
 
   expect(out).toMatch(/^The quick set runs in simulation, since .* here: this machine has no processes\.\n/);
   expect(out).toContain('1 of 1 passed');
-  expect(exitCode).toBe(0);
+  expect([exitCode, error]).toEqual([0, '']);
 
-  for (const line of ['run --quick --env processes --out out', 'run nodes/leader-failure --out out']) {
+  for (const line of [
+    'run --quick --out out',
+    'run --quick --simulation-fallback --env processes --out out',
+    'run nodes/leader-failure --out out',
+  ]) {
     const asked = await ran(line);
     expect(asked.out).toMatch(/not-runnable +nodes\/leader-failure .* this machine has no processes\n/);
     expect(asked.exitCode).toBe(3);

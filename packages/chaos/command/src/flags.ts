@@ -32,6 +32,10 @@ export function addRunFlags(run: Command): void {
     'where the cluster runs: processes (the default), namespaces (real packets), docker, kubernetes, simulation (virtual time), or one of a plugin',
   );
   option(
+    '--simulation-fallback',
+    'on Qflow: use the simulation where this machine is too busy for real processes, or cannot run the quick set',
+  );
+  option(
     '--target <name or file>',
     'the system to test: qflow (the default), postgres, nats, etcd, redis, or a module of your own; --config takes one described in a file',
   );

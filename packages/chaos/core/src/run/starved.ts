@@ -1,8 +1,8 @@
 /**
  * Plans the repeats of an experiment that a starved host has left without a verdict.
  *
- * An experiment with 50 requests a second runs again with 25. If the host starves that attempt too, it runs in simulation, whose
- * virtual time does not depend on the host. The first attempt that is not starved gives the verdict, whichever that is.
+ * An experiment with 50 requests a second runs again with 25. If the host starves that attempt too, the user may have it run in
+ * simulation, whose virtual time does not depend on the host. The first attempt that is not starved gives the verdict, whichever that is.
  */
 import type { Environment } from '../cluster/environment.ts';
 import type { Experiment } from '../experiment/experiment.ts';
@@ -13,7 +13,7 @@ import { ChaosTestRunner, type RunnerOptions } from './runner.ts';
 import { type ExperimentOutcome, noSamples } from './verdict/experiment-outcome.ts';
 
 export interface StarvedRepeats {
-  /** Absent where the user has named the environment, or the target cannot be simulated. */
+  /** Absent unless the user has asked for that fallback. */
   readonly simulation?: { readonly environment: Environment; readonly place: RunPlace } | undefined;
 }
 

@@ -7,8 +7,8 @@ import { withQuickGuess } from './quick.ts';
 import { type RunRequest, resolveRequest } from './request.ts';
 
 /**
- * What was asked for; of the quick set, where no environment is named and none of it can run on real processes here, the
- * same in simulation, and that is said: a first look shows something on every machine. @throws Misuse
+ * What was asked for. With `--simulation-fallback`, a quick set of which nothing can run on real processes here runs in simulation,
+ * and that is said: a first look shows something on every machine. @throws Misuse
  */
 export async function requestFor(
   names: readonly string[],
@@ -30,10 +30,11 @@ export async function requestFor(
     io.error(`Warning: ${problem}\n`);
   }
   const request = await resolveRequest(names, flags, io, catalogues);
-  const why = flags.quick === true && !request.isEnvironmentNamed ? await whyNothingRuns(request) : null;
+  const why = flags.quick === true && request.simulationFallback !== undefined ? await whyNothingRuns(request) : null;
   if (why === null) return withQuickGuess(request);
   io.out(`The quick set runs in simulation, since it cannot run on real processes here: ${why.replace(/\.$/, '')}.\n`);
-  return withQuickGuess(await resolveRequest(names, { ...flags, env: 'simulation' }, io, catalogues));
+  const { simulationFallback, ...others } = flags;
+  return withQuickGuess(await resolveRequest(names, { ...others, env: 'simulation' }, io, catalogues));
 }
 
 /** Null when one of them can run. */

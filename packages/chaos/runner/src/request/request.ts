@@ -47,6 +47,7 @@ import { configuredFor } from './one-run.ts';
 import { greatestSeed } from './seed-range.ts';
 import { type Shard, shardOf } from './shard.ts';
 import { withSidecarImage } from './sidecar-image.ts';
+import { simulationFallbackOf } from './simulation-fallback.ts';
 import { watchChanges } from './since.ts';
 
 /** What is to be run, all of it resolved and known to exist. */
@@ -57,8 +58,8 @@ export interface RunRequest extends Exploration {
   /** With `--quick`, for an application or a file that lists its experiments: the experiments to choose from. */
   readonly quickCandidates?: readonly Experiment[];
   readonly environment: Environment;
-  /** Whether anybody has named it. */
-  readonly isEnvironmentNamed: boolean;
+  /** With `--simulation-fallback`: stands in for an environment that gives no verdict on this machine. */
+  readonly simulationFallback: Environment | undefined;
   /** The other environments, which may offer what this one does not. */
   readonly elsewhere: readonly Environment[];
   readonly target: Target;
@@ -234,6 +235,15 @@ export async function resolveRequest(
   const deployer = told('environment', flags.env !== undefined, () => registry.environment(environment));
   const mask = maskFor(file, target, io.environment, warnings);
   const keepsData = flags.keepData === true;
+  // Programs of others run nowhere but on real machines.
+  const elsewhere = registry.environments.names.flatMap((name) =>
+    name === environment ||
+    platformOf(name) !== undefined ||
+    target.environment !== undefined ||
+    (chosenOne.own !== null && name === 'simulation')
+      ? []
+      : [registry.environment(name)],
+  );
   return {
     ...exploration,
     shard,
@@ -246,16 +256,12 @@ export async function resolveRequest(
       deploy: (wanted) => deployer.deploy({ ...wanted, maskLog: mask.log, dropsData: !keepsData }),
     },
     keepsData,
-    isEnvironmentNamed: namedEnvironment !== undefined,
-    // Programs of others run nowhere but on real machines.
-    elsewhere: registry.environments.names.flatMap((name) =>
-      name === environment ||
-      platformOf(name) !== undefined ||
-      target.environment !== undefined ||
-      (chosenOne.own !== null && name === 'simulation')
-        ? []
-        : [registry.environment(name)],
-    ),
+    elsewhere,
+    simulationFallback: simulationFallbackOf(flags, {
+      isEnvironmentNamed: namedEnvironment !== undefined,
+      elsewhere,
+      warnings,
+    }),
     target,
     targetName,
     source: chosenOne.source,

@@ -21,7 +21,6 @@ import { fileOf } from '../request/one-run.ts';
 import { isRankedByTraffic, quickSetAfterTrial } from '../request/quick.ts';
 import type { RunRequest } from '../request/request.ts';
 import { checkEnough, dealt } from '../request/shard.ts';
-import { simulationFallbackOf } from '../request/simulation-fallback.ts';
 import { exitCodeUnder } from '../results/fail-on.ts';
 import { recordFile } from '../results/keep.ts';
 import { prune } from '../results/prune.ts';
@@ -80,7 +79,7 @@ async function runSuite(run: Admitted, { options, earlier, note, trial, pool, sp
     );
   }
   const figures: RawFigures[] = [];
-  const simulation = simulationFallbackOf(request);
+  const simulation = request.simulationFallback;
   const suite = new ChaosTestSuite({
     ...options,
     catalogue: inOneRun(options.catalogue, casesMs, budgetMs === null ? undefined : earlier),

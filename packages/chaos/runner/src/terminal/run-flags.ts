@@ -5,6 +5,7 @@ export interface RunFlags {
   readonly lastFailed?: true;
   readonly verbose?: true;
   readonly env?: string;
+  readonly simulationFallback?: true;
   readonly target?: string;
   readonly sidecarImage?: string;
   readonly seed?: string;
