@@ -136,8 +136,9 @@ export {
 
 // Results and metrics
 
-export { categoriesOf, meanOf, quantileOf, resultSchema } from '@qflow/core';
-export { consoleReporter, formats, resultJsonSchema } from '@qflow/report';
+export { categoriesOf, meanOf, quantileOf } from '@qflow/core';
+export { consoleReporter, resultJsonSchema } from '@qflow/report';
+export { formats, migrateResult, resultSchema } from './library/stored-results.ts';
 
 // Types
 

@@ -425,6 +425,19 @@ const storedSchema = z.strictObject({
 /** The Zod schema of `result.json`. It reads the result of every release. */
 export const resultSchema = z.preprocess(withMigratedSummary, storedSchema.overwrite(migrateResult));
 
+const earlierSummarySchema = summarySchema.omit({ metrics: true }).extend({
+  resilientBehaviors: z.int(),
+  failurePoints: z.int(),
+  mttr: metricSchema,
+  mtbf: metricSchema,
+  availability: metricSchema,
+});
+
+/** Like `resultSchema`, but the summary of a result up to 0.7.0 stays as it was written. */
+export const writtenResultSchema = storedSchema
+  .extend({ summary: z.union([summarySchema, earlierSummarySchema]) })
+  .overwrite(migrateResult);
+
 export type ChaosVerdict = z.infer<typeof verdictSchema>;
 export type MeasuredMetric = z.infer<typeof metricSchema>;
 export type FaultRecord = z.infer<typeof faultRecordSchema>;
