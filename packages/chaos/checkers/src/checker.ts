@@ -11,7 +11,10 @@ export interface Checker {
   readonly category?: 'safety' | 'durability' | 'liveness' | 'recovery' | 'performance';
   /** Absent: `critical` for safety and durability, `minor` for performance, otherwise `major`. */
   readonly severity?: 'critical' | 'major' | 'minor';
-  /** How to fix a failure. A function returns undefined where the evidence points nowhere. */
+  /**
+   * How to fix a failure, in up to three sentences: the promise that broke, the kind of setting that an operator checks, and the rule
+   * that an author implements. A function returns undefined where the evidence points nowhere.
+   */
   readonly advice?: string | ((evidence: readonly Evidence[]) => string | undefined);
   /** Judges how long something took: says nothing where the host itself was starved. Absent: a matter of safety. */
   readonly timing?: true;

@@ -16,7 +16,7 @@ export function agreement(): Checker {
     meaning: 'No two honest nodes make different blocks final at one height, or reach different states from one block.',
     category: 'safety',
     advice:
-      'Compare the certificates that the nodes had seen when they decided: the events before the evidence show them.',
+      'The nodes did not agree on one history. Check that all have the same members, quorum size and version, and that no two share a key. The events before the evidence show the certificates that each had seen when it decided.',
     isFinalOnceFailed: true,
     reads: ['finalized'],
 

@@ -13,6 +13,8 @@ export function consistentCertificates(): Checker {
     name: 'consistent-certificates',
     meaning: 'No two certificates of one view contradict each other.',
     category: 'safety',
+    advice:
+      'Two quorums certified contradicting values, so some node voted for both. Check the quorum size and the list of members on every node, and that no two processes share a key.',
     isFinalOnceFailed: true,
     reads: ['certificate'],
     check: (history) =>

@@ -13,7 +13,8 @@ export function consistentVotes(): Checker {
     name: 'consistent-votes',
     meaning: 'No honest node votes against its own vote in the same view, also not after a restart.',
     category: 'safety',
-    advice: 'Have each vote on disk before it is sent, and read it back at a start.',
+    advice:
+      'A node did not keep to its own vote. Check the fsync setting of its consensus log, and that it never starts from an old copy of its data. Each vote has to be on disk before it is sent, and be read back at a start.',
     isFinalOnceFailed: true,
     reads: ['vote'],
     check: (history) =>

@@ -15,6 +15,8 @@ export function convergence(): Checker {
     name: 'convergence',
     meaning: 'Nodes that took in the same updates are in the same state, and in the end all have taken in the same.',
     category: 'safety',
+    advice:
+      'The replicas did not converge. Check the interval of anti-entropy, and that all nodes resolve conflicts by the same rule. A merge has to give the same state for any order of the updates.',
     reads: ['replica'],
 
     check(history) {

@@ -14,6 +14,8 @@ export function eventuallyConsistent(): Checker {
     name: 'eventually-consistent',
     meaning: 'Reads return only values that were written to their key, and all nodes return the same in the end.',
     category: 'safety',
+    advice:
+      'The replicas did not converge on written values, which even eventual consistency promises (promises.consistency). Check the settings for anti-entropy, read repair and conflict resolution. If they only need longer, raise promises.within.',
 
     check(history) {
       let keys = 0;

@@ -15,6 +15,8 @@ export function causalOrder(): Checker {
     name: 'causal-order',
     meaning: 'Every node delivers each event once, and after everything that its publisher had seen.',
     category: 'safety',
+    advice:
+      'Events were not delivered once each and in causal order. Check the settings for ordered delivery and deduplication. A node has to hold an event back until it has delivered all that the publisher had seen.',
     isFinalOnceFailed: true,
     reads: ['delivered'],
 
@@ -76,6 +78,8 @@ export function deliveredToAll({ except = [] }: DeliveredToAllOptions = {}): Che
     name: 'delivered-to-all',
     meaning: 'Every honest node delivers each event that an honest node published, exactly once.',
     category: 'safety',
+    advice:
+      'An event did not reach every node exactly once. Check the fan-out, the retransmission limit, and how long events are kept for a node that is away. Nodes have to exchange missed events after a fault, and drop repeated ones.',
     reads: ['broadcast', 'delivered'],
 
     check(history) {

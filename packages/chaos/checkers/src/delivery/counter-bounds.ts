@@ -24,6 +24,8 @@ function withinBounds(select: (reads: readonly Operation[]) => readonly Operatio
     name: 'counter-bounds',
     meaning: 'Every `read` of a counter lies between the sums that were possible while it was asked.',
     category: 'safety',
+    advice:
+      'An increment was lost or counted twice, or a read was stale (promises.consistency). Check the write concern, the read mode, and whether a client or proxy retries an increment after a timeout.',
     relaxedTo({ consistency }) {
       return consistency === 'eventual' ? withinBounds(lastOfEachNode) : this;
     },

@@ -20,7 +20,7 @@ export function exactlyOnce({ event = 'applied' }: ExactlyOnceOptions = {}): Che
     meaning: 'No effect takes place twice.',
     category: 'safety',
     advice:
-      'Give each request an identifier, and store it durably with the effect: a repeated request must get the first response.',
+      'A request took effect more than once. Check the retries of clients and proxies, and the settings for idempotence or deduplication. Each request needs an identifier that is stored durably with its effect, so that a repeat gets the first response.',
     isFinalOnceFailed: true,
     reads: [event],
 

@@ -25,6 +25,8 @@ export function setFull({ linearizable = true, budget }: SetFullOptions = {}): C
     name: 'set-full',
     meaning: 'No element of a set is lost, invented or read twice.',
     category: 'safety',
+    advice:
+      'Reads did not show each acknowledged element exactly once. For a lost element check the write concern, synchronous replication and fsync, and for one that came late the read mode. For a doubled one check the retries of clients and proxies.',
     check(history) {
       const timeLimit = timeLimitOf(budget);
       return judgedApart(history, (all) => judge(all, linearizable, timeLimit));

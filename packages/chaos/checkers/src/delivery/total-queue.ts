@@ -28,6 +28,8 @@ export function totalQueue(options: TotalQueueOptions = {}): Checker {
     name: 'total-queue',
     meaning: `A queue hands out every item that was put in${mayDuplicate ? '' : ', and each only once'}. Their order is ${ordered ? 'kept' : 'not judged'}.`,
     category: 'safety',
+    advice:
+      "The queue broke its guarantee of delivery or order (promises.delivery, promises.ordered). For lost messages check the publisher's acknowledgements, the number of replicas and fsync. For doubled or reordered ones check the deduplication window and the time to redelivery.",
     relaxedTo(terms) {
       const promised = { mayDuplicate: terms.delivery === 'at-least-once', ordered: terms.ordered === true };
       return promised.mayDuplicate || promised.ordered ? totalQueue({ ...promised, ...options }) : this;

@@ -12,6 +12,8 @@ export function uniqueIdentifiers(): Checker {
     name: 'unique-identifiers',
     meaning: 'The system gives no identifier out twice.',
     category: 'safety',
+    advice:
+      'Identifiers were not unique. Check that the counter or reserved range behind them is synced and replicated before use, and that no two nodes share a node id.',
 
     check(history) {
       const given = new Map<string, Operation>();

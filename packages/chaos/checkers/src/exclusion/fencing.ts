@@ -25,7 +25,8 @@ export function fencing(options: FencingOptions = {}): Checker {
     name: 'fencing',
     meaning: 'A resource accepts no write from a former lock holder once it has accepted one from a later holder.',
     category: 'safety',
-    advice: 'Have the guarded resource keep the highest token that it has seen, and refuse every lower one.',
+    advice:
+      'The lock did not fence off a former holder (promises.fencing). Check that tokens come from a counter that is replicated synchronously, and that each write carries its token. The guarded resource has to keep the highest token that it has seen, and refuse every lower one.',
     isFinalOnceFailed: true,
     relaxedTo(terms) {
       return terms.fencing === true ? fencing({ checksTokens: true, ...options }) : this;

@@ -17,7 +17,8 @@ export function mutualExclusion(): Checker {
     name: 'mutual-exclusion',
     meaning: 'No two clients hold one lock while both leases run.',
     category: 'safety',
-    advice: 'Grant a lock only once it is durable and replicated, and time its lease by a monotonic clock.',
+    advice:
+      "The lock was not exclusive. Check that locks are replicated synchronously, and that the server's lease or session timeout is no shorter than the client's. A lock may be granted only once it is durable, and its lease needs a monotonic clock.",
     isFinalOnceFailed: true,
 
     check(history) {

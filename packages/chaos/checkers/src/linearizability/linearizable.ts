@@ -5,7 +5,7 @@ import { short } from '../evidence/short.ts';
 import type { Json } from '../history/history.ts';
 import { linesOf, type Operation, operations } from '../history/operations.ts';
 import { type DecidedPrefix, fail, gaveUp, inconclusive, pass, type Verdict } from '../verdict.ts';
-import { staleReadAdvice } from './advice.ts';
+import { linearizabilityAdvice } from './advice.ts';
 import { initialBehind, refusedSources, saidToHaveFailed } from './explanations.ts';
 import { type Core, minimal, upTo } from './minimal.ts';
 import { type Call, callsOf, type Decision, type Model } from './models/model.ts';
@@ -38,7 +38,7 @@ export function linearizable({ model, budget = {}, startingWith, ...options }: L
     name: 'linearizable',
     meaning: 'Every operation seems to take effect at one instant between its call and its answer.',
     category: 'safety',
-    advice: staleReadAdvice,
+    advice: linearizabilityAdvice,
     isFinalOnceFailed: true,
     promise: 'consistency',
 

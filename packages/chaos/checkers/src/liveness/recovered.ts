@@ -32,6 +32,8 @@ export function recovered(options: RecoveredOptions): Checker {
     name: 'recovered',
     meaning: 'The system serves again within the bound after each injection and after each heal.',
     category: 'recovery',
+    advice:
+      'Service came back later than promised: promises.failover bounds the time after a fault, and promises.within the time after its removal. For the first, check the election and heartbeat timeouts. For the second, check the reconnect back-off and the rejoin or retry intervals.',
     timing: true,
     tolerating: (nodes) => recovered({ ...options, tolerance: Math.min(tolerance, nodes) }),
     promise: 'failover',

@@ -16,6 +16,8 @@ export function allOrNothing(): Checker {
     name: 'all-or-nothing',
     meaning: 'The final reads show every change of an acknowledged transaction, and none of a refused one.',
     category: 'safety',
+    advice:
+      'Transactions were not atomic and durable. Check that all their steps run in one transaction without autocommit, and the settings for synchronous commit and replication. A commit whose outcome is unknown must not be reported as refused.',
 
     check(history) {
       const all = operations(history).filter(({ f }) => f === 'txn');

@@ -5,6 +5,7 @@ import type { Json } from '../history/history.ts';
 import { amountOf, sumOf } from '../history/numbers.ts';
 import { clientOf, linesOf, operations } from '../history/operations.ts';
 import { fail, gaveUp, inconclusive, pass } from '../verdict.ts';
+import { isolationAdvice } from './advice.ts';
 
 export interface BankOptions {
   /** The sum of all balances. By default what most reads say. */
@@ -27,7 +28,7 @@ export function bank({ total, mayBeNegative = false, budget }: BankOptions = {})
     name: 'bank',
     meaning: 'Transfers only move money: every read of all balances adds up to the same sum.',
     category: 'safety',
-    advice: 'When a transaction commits, check that nothing that it read has changed since, and refuse it if so.',
+    advice: isolationAdvice,
     isFinalOnceFailed: true,
 
     check(history) {

@@ -4,6 +4,7 @@ import type { Checker } from '../checker.ts';
 import type { Json } from '../history/history.ts';
 import { keyOf, type ValueKey } from '../history/value-key.ts';
 import { inconclusive, type Verdict } from '../verdict.ts';
+import { isolationAdvice } from './advice.ts';
 import { type Anomaly, anomalyOf, judged } from './anomaly.ts';
 import { anomalousCycles } from './cycles.ts';
 import { EdgeList, graphOf, RW, WR, WW } from './graph.ts';
@@ -43,7 +44,7 @@ export function listAppend(options: TransactionOptions = {}): Checker {
     name: 'list-append',
     meaning: 'Transactions on lists show no anomaly that the asked consistency level forbids.',
     category: 'safety',
-    advice: 'When a transaction commits, check that nothing that it read has changed since, and refuse it if so.',
+    advice: isolationAdvice,
     isFinalOnceFailed: true,
     relaxedTo({ isolation }) {
       return isolation === undefined || options.level !== undefined

@@ -23,6 +23,8 @@ export function longFork({ budget }: LongForkOptions = {}): Checker {
     name: 'long-fork',
     meaning: 'No two readers disagree on which of two writes came first.',
     category: 'safety',
+    advice:
+      'Readers saw writes in different orders, which snapshot isolation forbids (promises.isolation). Check the isolation level, and whether a transaction reads from several replicas or shards without one snapshot.',
 
     check(history) {
       const timeLimit = timeLimitOf(budget);

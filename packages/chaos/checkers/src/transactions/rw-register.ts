@@ -3,6 +3,7 @@ import type { Checker } from '../checker.ts';
 import type { Json } from '../history/history.ts';
 import { keyOf, type ValueKey } from '../history/value-key.ts';
 import { inconclusive, type Verdict } from '../verdict.ts';
+import { isolationAdvice } from './advice.ts';
 import { type Anomaly, anomalyOf, judged } from './anomaly.ts';
 import { anomalousCycles, type Cycle } from './cycles.ts';
 import { reasonsOf } from './forced-orders.ts';
@@ -36,6 +37,7 @@ export function rwRegister(options: RwRegisterOptions = {}): Checker {
     name: 'rw-register',
     meaning: 'Transactions on registers show no anomaly that the asked consistency level forbids.',
     category: 'safety',
+    advice: isolationAdvice,
     isFinalOnceFailed: true,
     relaxedTo({ isolation }) {
       return isolation === undefined || options.level !== undefined

@@ -1,5 +1,4 @@
 import type { CheckResult, ExperimentResult } from '@qflow/core';
-import { isOfApplication } from '../details.ts';
 import { storyOfCheck } from '../story/story.ts';
 import { trailOf } from '../story/trail.ts';
 
@@ -7,13 +6,12 @@ import { trailOf } from '../story/trail.ts';
 export function storyLines(detail: ExperimentResult, check?: CheckResult): readonly string[] {
   const { done, seen, after } = storyOfCheck(detail, check);
   const trail = check === undefined ? [] : trailLines(check);
-  const hasCure = check?.advice !== undefined && (trail.length > 0 || isOfApplication(detail));
   return [
     `done:  ${done}`,
     `seen:  ${seen}`,
     ...trail,
     ...(after === '' ? [] : [`after: ${after}`]),
-    ...(hasCure ? [`cure:  ${check.advice}`] : []),
+    ...(check?.advice === undefined ? [] : [`cure:  ${check.advice}`]),
   ];
 }
 

@@ -181,3 +181,9 @@ test('a failed recovery keeps its hint, and leaves the stall to the last sentenc
     'Nothing was served (promises.within sets this bound).',
   );
 });
+
+test('the failed check of a store has its cure too', () => {
+  const check = staleRead.checks.find(({ name }) => name === 'linearizable')!;
+
+  expect(storyLines(staleRead, check)).toContain(`cure:  ${check.advice}`);
+});

@@ -20,6 +20,8 @@ export function availableFor({ share, phase, failoverMs }: AvailableForOptions):
     name: 'available',
     meaning: 'The system serves at least the given share of the operations that fall due in a phase.',
     category: 'liveness',
+    advice:
+      'Too many requests failed, beside the failovers that promises.failover allows. Check the election and heartbeat timeouts, and that clients or their load balancer retry at another node.',
     timing: true,
     promise: 'failover',
     relaxedTo: (terms) => availableFor({ share, phase, failoverMs: terms.failoverMs ?? failoverMs }),

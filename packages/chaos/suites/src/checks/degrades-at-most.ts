@@ -34,6 +34,8 @@ export function degradesAtMost(options: DegradesAtMostOptions): Checker {
     name: 'degrades-at-most',
     meaning: "A fault on some nodes raises the others' p99 latency by at most the given factor.",
     category: 'performance',
+    advice:
+      'A faulty node slowed the others, beside the failovers that promises.failover allows. Check whether writes wait for all replicas instead of a majority, and the timeouts after which a slow leader or replica is replaced.',
     timing: true,
     promise: 'failover',
     relaxedTo: (terms) =>

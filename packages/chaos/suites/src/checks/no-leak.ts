@@ -39,6 +39,8 @@ export function noLeak({ allowed = usuallyAllowed, hasPools = false }: NoLeakOpt
     name: 'no-leak',
     meaning: 'After the faults a node uses about as much memory, descriptors and other resources as before them.',
     category: 'performance',
+    advice:
+      'A node did not release its resources after the faults. Check the limits and idle timeouts of its connection pools and caches. Each error path has to close what it has opened.',
     reads: ['resources'],
     relaxedTo: () => noLeak({ allowed, hasPools: true }),
 

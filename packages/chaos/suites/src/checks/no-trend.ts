@@ -31,6 +31,8 @@ export function noTrend({ allowed }: NoTrendOptions): Checker {
     name: 'no-trend',
     meaning: 'What a node holds after each heal does not rise from one to the next.',
     category: 'performance',
+    advice:
+      'The resource usage of a node grew with each fault. Check the settings for log compaction and retention, and the limits of caches and pools. Each recovery has to release the state of the one before.',
     reads: ['resources'],
 
     check({ events }) {

@@ -23,6 +23,8 @@ export function nodesSurvive(): Checker {
     name: 'nodes-survive',
     meaning: 'No node ends by itself, whatever it runs out of, unless it has no memory left at all.',
     category: 'liveness',
+    advice:
+      'A node exited when a resource ran out. Set its own limits for connections, memory and storage below those of the machine. It has to refuse new work when an allocation fails, and go on.',
 
     check({ events }) {
       const ended = events

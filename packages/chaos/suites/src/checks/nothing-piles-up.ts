@@ -16,6 +16,8 @@ export function nothingPilesUp(): Checker {
     name: 'nothing-piles-up',
     meaning: 'Nodes keep nothing of each link that broke, and of each peer that started anew.',
     category: 'performance',
+    advice:
+      'A node kept resources for connections that had ended. Check the keep-alive and idle timeouts between peers. A new connection of a peer has to replace its old one.',
 
     check({ events }) {
       const faultEvent = events.find((event): event is FaultEvent => isFaultEvent(event) && event.f === 'links.renew');

@@ -19,7 +19,8 @@ export function refusesWithoutQuorum({ tolerance, leaseMs = 0 }: RefusesWithoutQ
     name: 'refuses-without-quorum',
     meaning: 'While more nodes are faulty than the system tolerates, no new operation succeeds.',
     category: 'safety',
-    advice: 'Have each node refuse, or wait, while it does not reach a majority.',
+    advice:
+      'Nodes served without a quorum, which linearizability forbids (promises.consistency). Check the read mode, the write concern and the quorum size. A node has to refuse, or wait, while it does not reach a majority.',
     promise: 'consistency',
     tolerating: (nodes) => refusesWithoutQuorum({ tolerance: nodes, leaseMs }),
     relaxedTo: ({ reactionMs = 0 }) => refusesWithoutQuorum({ tolerance, leaseMs: Math.max(leaseMs, reactionMs) }),

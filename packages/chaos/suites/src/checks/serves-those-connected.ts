@@ -27,6 +27,8 @@ export function servesThoseConnected({ share, under = 'few-descriptors' }: Serve
     name: 'serves-those-connected',
     meaning: 'A node that accepts no new connection still serves the clients that are connected.',
     category: 'liveness',
+    advice:
+      'A node at its limit stopped serving its connected clients. Keep its connection limit well below its limit of open files, so that descriptors remain for peers and storage. A failed accept must not end other work.',
 
     check(history) {
       const all = operations(history);

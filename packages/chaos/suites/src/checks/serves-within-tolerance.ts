@@ -19,6 +19,8 @@ export function servesWithinTolerance({ tolerance, withinMs }: ServesWithinToler
     name: 'serves-within-tolerance',
     meaning: 'After each fault that the system tolerates, the other nodes serve again within the bound.',
     category: 'liveness',
+    advice:
+      'The remaining nodes did not serve in time, although the system should tolerate the fault (promises.failover). Check the election and heartbeat timeouts, and that the quorum size and replication factor allow for that many faulty nodes.',
     timing: true,
     promise: 'failover',
     relaxedTo: ({ failoverMs = 0 }) => servesWithinTolerance({ tolerance, withinMs: Math.max(withinMs, failoverMs) }),

@@ -18,7 +18,8 @@ export function spentOnce(): Checker {
     name: 'spent-once',
     meaning: 'Of all transfers that spend the same money at once, at most one succeeds, and the money stays spent.',
     category: 'safety',
-    advice: 'When a transaction commits, check that nothing that it read has changed since, and refuse it if so.',
+    advice:
+      'Concurrent transfers were not isolated (promises.isolation). Check the isolation level of the sessions, and that commits are replicated synchronously. A commit has to be refused if anything that its transaction read has changed since.',
     isFinalOnceFailed: true,
 
     check(history) {

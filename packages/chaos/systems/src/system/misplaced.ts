@@ -17,6 +17,8 @@ export function noMisplacedValues(): Checker {
     name: 'no-misplaced-values',
     meaning: 'No node returns a value under a key that it was never written to.',
     category: 'safety',
+    advice:
+      'A read returned the value of another key. Check that checksums are turned on, and that caches and proxies keep keys apart. A connection must not be reused after a timeout, since the late response would answer the next request.',
     check({ events }) {
       for (const { type, f, value, node } of events.filter(isOperation)) {
         const misplaced = type === 'ok' && f === 'read' && Array.isArray(value) ? value.filter(isMisplaced) : [];

@@ -55,18 +55,22 @@ export function describeDiskEvent({ f, value }: FaultEvent): string | undefined 
   return `${node} started in spite of ${damage} ${listed(places, ' and ')}`;
 }
 
-const safeReplacement =
-  'To replace a file: write a new one, fsync it, rename it, fsync the directory, and then respond.';
+const syncSettings = 'Stored data did not survive a power failure. Check that no setting turns off or delays fsync.';
 
 /** The usual fix for a failure after this event; undefined where the check's own advice fits. */
 export function adviceAfter({ f, value }: FaultEvent): string | undefined {
-  if (f === diskEvents.corrupted) return 'Store a checksum with each record, and refuse to go on where one is wrong.';
+  if (f === diskEvents.corrupted)
+    return 'The system did not cope with corrupted data. Check that checksums are turned on. Store a checksum with each record, and refuse to go on where one is wrong.';
   const { hits, files: [loss] = [] } = value as Pick<PowerLoss, 'hits'> & Partial<PowerLoss>;
   if (hits.error)
-    return 'After a failed write or fsync, stop or write the data again: a second fsync does not save it.';
-  if (hits.full) return 'Check each write for errors and for its length, and remove a partial record before the next.';
+    return 'Stored data did not survive an I/O error. Check that no setting makes the system ignore such errors. After a failed write or fsync, stop or write the data again: a second fsync does not save it.';
+  if (hits.full)
+    return 'Stored data did not survive a full disk. Set a quota or a reserve of free space, so that the system refuses writes earlier. Check each write for errors and for its length, and remove a partial record before the next.';
   if (loss === undefined) return undefined;
-  if (loss.zeros > 0) return 'At the start, drop an incomplete last record, also one that consists of zeros.';
-  if (loss.cause === 'unsynced-removal') return 'After removing a file, fsync its directory before you respond.';
-  return loss.cause === 'unsynced' ? undefined : safeReplacement;
+  if (loss.zeros > 0)
+    return 'The system did not recover from a torn write. Check the setting for a truncated log in its crash recovery. At the start, drop an incomplete last record, also one that consists of zeros.';
+  if (loss.cause === 'unsynced') return undefined;
+  return loss.cause === 'unsynced-removal'
+    ? `${syncSettings} After removing a file, fsync its directory before you respond.`
+    : `${syncSettings} To replace a file: write a new one, fsync it, rename it, fsync the directory, and then respond.`;
 }

@@ -21,13 +21,14 @@ test.each<[string, Explanation, string, string]>([
   expect(points).toMatchObject([{ category, severity }]);
 });
 
-test('advice follows from the evidence, and is left out where that points nowhere', () => {
+test('advice follows from the evidence, and blames no node where that points nowhere', () => {
   const write = { type: 'ok', f: 'write', node: 'n7', time: 1 };
   const adviceAfterReadAt = (node: string) =>
     failed(linearizable(), [write, { type: 'ok', f: 'read', node, time: 2 }])[0]?.advice;
 
-  expect(adviceAfterReadAt('n6')).toMatch(/^Have n6 confirm a read .* n7 /);
-  expect(adviceAfterReadAt('n7')).toBeUndefined();
+  expect(adviceAfterReadAt('n6')).toMatch(/promises\.consistency.* read mode .*: n6 answered without what n7 /);
+  expect(adviceAfterReadAt('n7')).toMatch(/promises\.consistency.* consistency level/);
+  expect(adviceAfterReadAt('n7')).not.toMatch(/n7|read mode/);
 });
 
 test('advice that throws leaves the failure as it is', () => {

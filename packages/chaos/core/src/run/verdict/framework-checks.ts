@@ -19,25 +19,35 @@ export const frameworkChecks = (liveness: Liveness | null, hitsDependency = fals
     name: BACK_TO_STEADY_STATE,
     meaning: 'After the faults the system returns to its steady state, within the bound.',
     category: 'recovery',
-    advice: () => (liveness === null || liveness.madeProgress ? undefined : standstillAdvice(liveness)),
+    advice: liveness === null || liveness.madeProgress ? lateRecoveryAdvice : standstillAdvice(liveness),
   },
   {
     name: SERVES_UNDER_HARM,
     meaning: 'Some requests succeed during faults that the system should survive.',
     category: 'liveness',
+    advice:
+      'The system stood still under a fault that it should tolerate (promises.failover). Check that the quorum size and replication factor allow for a faulty node, and that automatic failover is turned on.',
   },
   {
     name: HONEST_HEALTH,
     meaning: 'A system whose nodes all report ready serves requests.',
     category: 'liveness',
     advice:
-      'Make the health check depend on everything that a write needs, such as a quorum of voters or a live connection.',
+      'The nodes reported ready and did not serve. Check that "ready" asks an endpoint for readiness, and not one that only shows a live process. A health check has to depend on everything that a write needs, such as a quorum of voters or a live connection.',
   },
-  { name: FAILS_OVER, meaning: 'Other nodes take over from the victims of a fault in time.', category: 'liveness' },
+  {
+    name: FAILS_OVER,
+    meaning: 'Other nodes take over from the victims of a fault in time.',
+    category: 'liveness',
+    advice:
+      'The failover took longer than promised (promises.failover). Check the election and heartbeat timeouts, and that automatic failover is turned on.',
+  },
   {
     name: STARTS_AGAIN,
     meaning: 'A node that was stopped starts again with its stored data.',
     category: 'recovery',
+    advice:
+      'A node did not come back from its own data, and its log says why. Check the settings for crash recovery and for rejoining, and whether a lock file or a bootstrap flag blocks a second start.',
   },
   {
     name: TERMINATES,
@@ -45,7 +55,13 @@ export const frameworkChecks = (liveness: Liveness | null, hitsDependency = fals
     category: 'liveness',
     advice: 'Find the loop in the stack. On a real machine this code would keep a core busy for good.',
   },
-  { name: STAYS_UP, meaning: 'No node exits by itself.', category: 'recovery' },
+  {
+    name: STAYS_UP,
+    meaning: 'No node exits by itself.',
+    category: 'recovery',
+    advice:
+      'A node exited instead of riding out the fault, and its log says why. Check its resource limits, and any setting that makes it exit on a lost quorum or an I/O error. If a supervisor is meant to restart it, add "stays-up" to "accept".',
+  },
   {
     name: LIVES,
     meaning: 'No process of the application exits by itself.',
@@ -81,7 +97,12 @@ function recoveryAdvice(evidence: readonly Evidence[], hitsDependency: boolean):
     : 'Give each call a timeout, return pooled connections on every error path, and reconnect after a lost connection.';
 }
 
-function standstillAdvice({ could, alive, able, needed }: Liveness): string {
+const lateRecoveryAdvice =
+  'The system did not recover within the promised time (promises.within). Check the reconnect back-off, and the rejoin or retry intervals.';
+
+const standstillAdvice = (liveness: Liveness): string => `${lateRecoveryAdvice} ${standstillLead(liveness)}`;
+
+function standstillLead({ could, alive, able, needed }: Liveness): string {
   if (could)
     return 'Find out what the nodes waited for: enough of them were alive and connected, and they decided nothing.';
   const idle = alive.filter((node) => !able.includes(node));

@@ -7,6 +7,8 @@ export function noAlteredElements(): Checker {
     name: 'no-altered-elements',
     meaning: 'No set holds an element that no client has tried to add.',
     category: 'safety',
+    advice:
+      'The system returned data that no client had written. Check that checksums are turned on for its log and its data files. Each record has to be verified when it is read.',
     check({ events }) {
       const calls = events.filter(isOperation);
       const adds = calls.filter(({ f }) => f === 'add');

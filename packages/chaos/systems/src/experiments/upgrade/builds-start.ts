@@ -6,6 +6,8 @@ export function buildsStart(): Checker {
     name: 'builds-start',
     meaning: 'Every node started with every build that it was given, over the data of the other.',
     category: 'liveness',
+    advice:
+      'One build did not start on the data of the other. Check the supported upgrade path, and any setting that pins the storage format or protocol version. A new format may be written only once no rollback is needed.',
     check({ events }) {
       const changes = events
         .filter(isFaultEvent)
