@@ -393,7 +393,7 @@ test('on request, the quick set runs in simulation where it cannot run on real p
     'run nodes/leader-failure --out out',
   ]) {
     const asked = await ran(line);
-    expect(asked.out).toMatch(/not-runnable +nodes\/leader-failure .* this machine has no processes\n/);
+    expect(asked.out).toMatch(/not-runnable: nodes\/leader-failure\n .* this machine has no processes\n/);
     expect(asked.exitCode).toBe(3);
   }
 });

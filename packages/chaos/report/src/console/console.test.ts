@@ -160,3 +160,15 @@ test('a pass says how many requests met its faults, and the summary what they go
   expect(text).toContain('1 check, 2 faults met by 9 requests');
   expect(text).toContain(`${id}: kill db: read 404 ×6, 200 ×1; write timeout ×2`);
 });
+
+test.each([undefined, 200, 60])('a reason for not running is printed once, with %s columns', (columns) => {
+  const { reporter, text } = recorded(columns);
+  const blocked = fixture.networkPartition.details.find(({ verdict }) => verdict === 'not-runnable')!;
+  const details = ['network/one', 'network/two'].map((name) => ({ ...blocked, id: name, reason: 'No FUSE.' }));
+
+  for (const detail of details) reporter.onExperimentEnd?.(detail);
+  reporter.onRunEnd?.({ ...fixture, networkPartition: { ...fixture.networkPartition, details } });
+
+  expect(text().match(/No FUSE/g)).toHaveLength(1);
+  expect(text()).toContain('not-runnable: network/one, network/two\n  No FUSE.\n');
+});

@@ -91,7 +91,8 @@ export function consoleReporter(options: ConsoleOptions): ConsoleReporter {
       const columns = options.columns();
       const tell = (word: Parameters<typeof paint>[0], line: string): void =>
         note(`${paint(word)(word)} ${columns === undefined ? oneLine(line) : fit(line, columns - 2 - word.length)}`);
-      tell(result.verdict, `${result.id}: ${outcomeOf(result)}`);
+      // The summary gives the reason, once for all experiments that share it.
+      tell(result.verdict, result.verdict === 'not-runnable' ? result.id : `${result.id}: ${outcomeOf(result)}`);
       // The reason of an experiment names only its first failed check.
       const failed = result.cases === undefined ? [] : result.checks.filter(({ verdict }) => verdict === 'fail');
       for (const line of failed.map(({ name, reason }) => `${name}: ${reason}`))

@@ -1,4 +1,4 @@
-import type { ChaosTestResults, ExperimentResult } from '@qflow/core';
+import { type ChaosTestResults, type ExperimentResult, groupsOf } from '@qflow/core';
 import picocolors from 'picocolors';
 import { keyMetrics, readingText } from '../analysis/key-metrics.ts';
 import { objectivesOf } from '../analysis/objectives.ts';
@@ -92,7 +92,8 @@ export function summary(result: ChaosTestResults, options: SummaryOptions): stri
   ]);
   section('Stale entries', staleAcceptances(result));
 
-  for (const detail of detailsOf(result)) {
+  lines.push(...notRunnable(detailsOf(result), options, width));
+  for (const detail of detailsOf(result).filter(({ verdict }) => verdict !== 'not-runnable')) {
     const hasFindings = detail.verdict === 'fail' && detail.checks.some(({ verdict }) => verdict === 'fail');
     if (detail.verdict === 'pass' || (hasFindings && detail.residue.length === 0)) continue;
     lines.push('', ...notPassed(detail, options, width));
@@ -138,7 +139,7 @@ function table(result: ChaosTestResults, options: SummaryOptions, width: number)
     detail.verdict,
     oneLine(detail.id),
     ...headlines.map(({ metric }) => measured(detail.metrics[metric])),
-    oneLine(detail.verdict === 'fail' && detail.cases ? caseCounts(detail.cases) : outcomeOf(detail)),
+    oneLine(reasonCell(detail)),
   ]);
 
   const last = titles.length - 1;
@@ -165,9 +166,17 @@ function table(result: ChaosTestResults, options: SummaryOptions, width: number)
       const [verdict = '', ...others] = cells(row);
       const rest = fitEnd(others.join(indent), width - widthOf(verdict) - indent.length);
       const line = paint(details[at]?.verdict ?? 'inconclusive')(verdict) + indent + rest;
-      return [line, ...(isNarrow && row[0] !== 'pass' ? paragraph(row[last] ?? '', width) : [])];
+      return [
+        line,
+        ...(isNarrow && row[0] !== 'pass' && row[0] !== 'not-runnable' ? paragraph(row[last] ?? '', width) : []),
+      ];
     }),
   ];
+}
+
+function reasonCell(detail: ExperimentResult): string {
+  if (detail.verdict === 'not-runnable') return 'see below';
+  return detail.verdict === 'fail' && detail.cases ? caseCounts(detail.cases) : outcomeOf(detail);
 }
 
 /** How many columns a narrow terminal shows whole; who it is about and what came of it are always there. */
@@ -183,6 +192,17 @@ function fitEnd(text: string, width: number): string {
   return widthOf(text) <= width ? text.trimEnd() : `${[...text].slice(0, Math.max(0, width - 1)).join('')}…`;
 }
 
+/** Each reason once and uncut, below the experiments that share it. */
+function notRunnable(details: readonly ExperimentResult[], options: SummaryOptions, width: number): readonly string[] {
+  const paint = paintOf(options.colors)('not-runnable');
+  const blocked = details.filter(({ verdict }) => verdict === 'not-runnable');
+  return groupsOf(blocked, ({ reason }) => reason).flatMap((same) => [
+    '',
+    ...wrap(`not-runnable: ${same.map(({ id }) => id).join(', ')}`, width).map(paint),
+    ...paragraph(readable(same[0].reason), width),
+  ]);
+}
+
 /** The part of a verdict that no finding explains: an abort, a leftover, or the missing evidence. */
 function notPassed(detail: ExperimentResult, options: SummaryOptions, width: number): readonly string[] {
   const paint = paintOf(options.colors)(detail.verdict);
@@ -194,7 +214,7 @@ function notPassed(detail: ExperimentResult, options: SummaryOptions, width: num
   if (detail.verdict === 'aborted') lines.push(...storyLines(detail));
   else if (detail.verdict === 'fail') lines.push(...(left.length > 0 ? left : [readable(detail.reason)]));
   else lines.push(readable(detail.reason), ...open, ...left);
-  if (detail.verdict !== 'not-runnable') lines.push(`again: ${detail.replay}`);
+  lines.push(`again: ${detail.replay}`);
   return [
     ...wrap(`${detail.verdict}: ${detail.id}`, width).map(paint),
     ...lines.flatMap((line) => paragraph(line, width)),
