@@ -70,7 +70,7 @@ test('a recommendation names who, what to do, and the lines that it follows from
   ]);
 });
 
-test('nothing is recommended for a pass, nor for a check without advice', () => {
+test('nothing is recommended for a pass that served well, nor for a check without advice', () => {
   expect(recommendationsOf(passed!)).toEqual([]);
   const own = {
     ...passed!,

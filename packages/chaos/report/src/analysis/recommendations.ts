@@ -1,6 +1,7 @@
 import type { ExperimentResult, Recommendation } from '@qflow/core';
 import { breachesOf } from '../story/breach.ts';
 import { readable } from '../story/wording.ts';
+import { availabilityRecommendations } from './poor-availability.ts';
 
 /** What to do next, each with the evidence that it follows from. Silent where the evidence does not point anywhere. */
 export function recommendationsOf(detail: ExperimentResult): readonly Recommendation[] {
@@ -29,7 +30,7 @@ export function recommendationsOf(detail: ExperimentResult): readonly Recommenda
           },
         ]
       : [];
-  return [...fromBreaches, ...fromResidue, ...fromHost];
+  return [...fromBreaches, ...availabilityRecommendations(detail), ...fromResidue, ...fromHost];
 }
 
 /** From which event of the history to which the evidence reaches; null where it names none. */

@@ -2,6 +2,7 @@ import { type ChaosTestResults, type ExperimentResult, groupsOf } from '@qflow/c
 import picocolors from 'picocolors';
 import { keyMetrics, readingText } from '../analysis/key-metrics.ts';
 import { objectivesOf } from '../analysis/objectives.ts';
+import { availabilityRecommendations } from '../analysis/poor-availability.ts';
 import { attemptLines, repeatCounts } from '../attempts.ts';
 import { caseCounts } from '../cases/coverage.ts';
 import { caseTablesOf, endpointCounts, endpointGaps, endpointsOfRun, pathLists } from '../cases/endpoints.ts';
@@ -71,6 +72,12 @@ export function summary(result: ChaosTestResults, options: SummaryOptions): stri
     );
 
   section('Resilient behaviours', behaviorsSeen(result).map(seenBehavior));
+
+  const recommended = groupsOf(detailsOf(result).flatMap(availabilityRecommendations), ({ what }) => what);
+  section(
+    'Recommendations',
+    recommended.map((same) => `${whereOf(same.map(({ experiment }) => experiment))}: ${same[0].what}`),
+  );
 
   const distributions = detailsOf(result).flatMap((detail) =>
     distributionsOf(detail).map(({ kind, text }) => `${detail.id}: ${kind}: ${text}`),

@@ -7,6 +7,7 @@ import {
   findingsOf,
   type PathResult,
 } from '@qflow/core';
+import { availabilityRecommendations } from '../analysis/poor-availability.ts';
 import { recommendationsOf } from '../analysis/recommendations.ts';
 import { resilienceScore } from '../analysis/score.ts';
 import { attemptLines, withAttempt } from '../attempts.ts';
@@ -98,6 +99,12 @@ function page(result: ChaosTestResults): string {
         (each) =>
           `${text(each.behavior)}${each.mechanism === '' ? '' : ` (${text(each.mechanism)})`}: ${each.experiments.map(text).join(', ')}`,
       ),
+    ),
+    ...section(
+      'Recommendations',
+      details
+        .flatMap(availabilityRecommendations)
+        .map(({ experiment, what, because }) => `**${text(experiment)}**: ${text(what)} (${text(because)})`),
     ),
     ...section(
       'Repeated on a starved host',
