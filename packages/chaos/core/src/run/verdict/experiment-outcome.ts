@@ -156,7 +156,7 @@ export function closing(
   };
   return {
     detail,
-    resilientBehaviors: resilientBehaviorsOf(detail, run, mechanisms),
+    resilientBehaviors: resilientBehaviorsOf(detail, run, stage, mechanisms),
     failurePoints: failurePointsOf(detail),
     samples: hasSamples ? samplesOf(run) : noSamples,
     host: stage.host.reading ?? null,
