@@ -1,16 +1,23 @@
 import type { Checker } from '@qflow/checkers';
 import type { Target } from '../cluster/target.ts';
+import type { Fault } from '../faults/fault.ts';
 import type { Experiment } from './experiment.ts';
 import { Obstacle } from './obstacle.ts';
 
-/** Replaces each fault that the target cannot suffer by its fallback, where it has one. An optional fault is left out instead. */
-export function withFallbacks(experiment: Experiment, { offers }: Pick<Target, 'offers'>): Experiment {
-  if (offers === undefined) return experiment;
+/** The fault that takes the place of one whose needs the target does not offer. */
+export const fallbackOn = ({ offers }: Pick<Target, 'offers'>, { needs, fallback }: Fault): Fault | undefined =>
+  offers === undefined || needs.every((need) => offers.includes(need)) ? undefined : fallback;
+
+/**
+ * Replaces each fault that the target cannot suffer by its fallback, where it has one. An optional fault is left out instead, since a
+ * fallback changes the whole experiment: it wipes a node that need not survive that, puts the data on the FUSE disk, or suspends
+ * the checks of liveness.
+ */
+export function withFallbacks(experiment: Experiment, target: Pick<Target, 'offers'>): Experiment {
+  if (target.offers === undefined) return experiment;
   const timeline = experiment.timeline.map((entry) => {
-    const { needs, fallback } = entry.fault;
-    return fallback === undefined || entry.ifPossible === true || needs.every((need) => offers.includes(need))
-      ? entry
-      : { ...entry, fault: fallback };
+    const fallback = entry.ifPossible === true ? undefined : fallbackOn(target, entry.fault);
+    return fallback === undefined ? entry : { ...entry, fault: fallback };
   });
   return { ...experiment, timeline };
 }

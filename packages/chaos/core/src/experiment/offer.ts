@@ -6,7 +6,9 @@ import type { Target } from '../cluster/target.ts';
 import type { ChaosTestConfig } from '../settings/settings.ts';
 import { needsOf } from './define.ts';
 import type { Experiment } from './experiment.ts';
+import { fallbackOn } from './fallbacks.ts';
 import { Obstacle } from './obstacle.ts';
+import type { TimelineEntry } from './timeline.ts';
 
 /** What an environment can do, without the environment. */
 export type Offer = Pick<Environment, 'name' | 'offers' | 'lacks' | 'hasProxies' | 'hostsServices'>;
@@ -52,10 +54,8 @@ export function offersOf(
 const callCapabilities = ['links.refuse', 'links.response-loss', 'links.http-error', 'links.http-truncation'];
 
 /** Why a timeline cannot be done to nodes of the target here, and where it could, or null. */
-export function whyNotOffered(
-  experiment: Pick<Experiment, 'timeline' | 'cases'>,
-  { environment, target, elsewhere = [] }: Place,
-): Obstacle | null {
+export function whyNotOffered(experiment: Pick<Experiment, 'timeline' | 'cases'>, given: Place): Obstacle | null {
+  const { environment, target, elsewhere = [] } = given;
   const external = experiment.timeline.find(({ fault }) => fault.commands !== undefined)?.fault.name;
   if (external !== undefined && environment.name === 'simulation') {
     return new Obstacle(
@@ -74,6 +74,8 @@ export function whyNotOffered(
       );
     }
   }
+  const unasked = experiment.timeline.map((entry) => whyNotUnasked(entry, given)).find((why) => why !== null);
+  if (unasked !== undefined) return unasked;
   const needs = needsOf(experiment);
   const withheld = needsOf({ timeline: experiment.timeline }).find((need) => target.offers?.includes(need) === false);
   if (withheld !== undefined) {
@@ -103,4 +105,15 @@ export function whyNotOffered(
       ? `${who} needs ${missing}, which the "${environment.name}" environment does not offer${past}. ${remedy}`
       : `${who} needs ${missing}, which cannot be done on this machine: ${reason}. ${remedy}`;
   return new Obstacle('environment', lack, places);
+}
+
+/** An optional fault gets no fallback, and its reason must not deny that a written experiment gets one. */
+function whyNotUnasked(entry: TimelineEntry, place: Place): Obstacle | null {
+  const fallback = entry.ifPossible === true ? fallbackOn(place.target, entry.fault) : undefined;
+  if (fallback === undefined) return null;
+  const obstacle = whyNotOffered({ timeline: [{ starts: entry.starts, fault: fallback }] }, place);
+  if (obstacle?.kind === 'target') return obstacle;
+  const unasked = `This experiment does not inject "${fallback.name}" into target "${place.target.name}" unasked.`;
+  const written = obstacle === null ? 'can.' : `can, but not here. ${obstacle.reason}`;
+  return new Obstacle('target', `${unasked} An experiment that you write ${written}`);
 }
