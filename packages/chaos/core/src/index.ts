@@ -125,7 +125,7 @@ export { categoryNames, categoryOfSuite } from './experiment/categories.ts';
 export type { RunConfiguration } from './experiment/configuration.ts';
 export { runConfigurationSchema } from './experiment/configuration.ts';
 export type { ExperimentDefinition } from './experiment/define.ts';
-export { experiment, needsOf, suiteOf } from './experiment/define.ts';
+export { experiment, needsOf, sizedFor, sizeOf, suiteOf, unsizedExperiment } from './experiment/define.ts';
 export type { Experiment, LeftOut } from './experiment/experiment.ts';
 export { fit, fitted, misfit } from './experiment/fits.ts';
 export { withNeedsOf } from './experiment/needs.ts';

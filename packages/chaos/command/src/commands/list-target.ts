@@ -4,8 +4,8 @@ import {
   chosenTarget,
   openConfiguration,
   readConfiguration,
-  withExtending,
   withPlugins,
+  withWrittenExperiments,
 } from '@qflow/runner';
 import type { Io } from '@qflow/runner/terminal';
 import type { Listed, ListFlags } from './list.ts';
@@ -18,7 +18,7 @@ export async function experimentsFor(flags: ListFlags, io: Io, known: Catalogues
   const file = flags.config === undefined ? {} : readConfiguration(flags.config, io.workingDirectory, io.environment);
   const catalogues = await withPlugins(known, flags.config, io);
   const open = () => openConfiguration(flags.config!, io.workingDirectory);
-  const { target, experiments } = withExtending(
+  const { target, experiments } = withWrittenExperiments(
     await chosenTarget(flags, file, io, catalogues),
     file,
     catalogues,

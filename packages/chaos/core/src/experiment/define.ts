@@ -1,7 +1,9 @@
 import * as z from 'zod';
 import { type Capability, capabilities } from '../cluster/harms/table.ts';
 import { dependsOnTarget } from '../cluster/selection.ts';
-import { clusterNodesOf } from '../cluster/services.ts';
+import { clusterNodesOf, type Topology } from '../cluster/services.ts';
+import type { Target } from '../cluster/target.ts';
+import { toleranceOf } from '../cluster/tolerance.ts';
 import { Misuse } from '../settings/misuse.ts';
 import type { Experiment } from './experiment.ts';
 import { whyFixed } from './order.ts';
@@ -43,6 +45,14 @@ const definitionSchema = z.object({
 
 /** Checks a definition, fills in what it leaves out, and freezes it. @throws Misuse naming the experiment and the field */
 export function experiment(definition: ExperimentDefinition): Experiment {
+  const complete = unsizedExperiment(definition);
+  const nodes = clusterNodesOf({}, complete.cluster.nodes);
+  checkLinks(complete, { nodes, tolerance: Math.floor((nodes.length - 1) / 3) });
+  return complete;
+}
+
+/** As `experiment`, for a definition whose target decides the size. `sizedFor` checks its nodes and shapes. @throws Misuse */
+export function unsizedExperiment(definition: ExperimentDefinition): Experiment {
   const complete: Experiment = {
     ...definition,
     baselineMs: definition.baselineMs ?? 2_000,
@@ -56,6 +66,19 @@ export function experiment(definition: ExperimentDefinition): Experiment {
   checkNames(complete);
   checkTimeline(complete);
   return freeze(complete);
+}
+
+/** The number of nodes in a run on this target: its own, if it has one. */
+export const sizeOf = ({ services, size, attached }: Target, wanted: number): number =>
+  services?.flatMap(({ nodes }) => nodes).length ?? attached?.nodes ?? size ?? wanted;
+
+/** The experiment in the target's size. @throws Misuse for a node or a shape that a cluster of this size does not have */
+export function sizedFor(target: Target, unsized: Experiment): Experiment {
+  const size = sizeOf(target, unsized.cluster.nodes);
+  const nodes = clusterNodesOf(target, size);
+  checkNamedNodes(unsized, nodes);
+  checkLinks(unsized, { nodes, tolerance: toleranceOf(target, size) ?? 0 });
+  return freeze({ ...unsized, cluster: { ...unsized.cluster, nodes: size } });
 }
 
 /** `nodes` of `nodes/leader-failure`. */
@@ -93,7 +116,6 @@ function checkTimeline(complete: Experiment): void {
         `timeline.${place}: starts at ${start} ms, outside the fault phase of ${complete.harmMs} ms`,
       );
     }
-    checkLinks(complete, entry, place);
     const { nodes } = entry.fault;
     const label =
       typeof nodes !== 'object'
@@ -112,16 +134,25 @@ function checkTimeline(complete: Experiment): void {
   });
 }
 
+function checkNamedNodes(complete: Experiment, nodes: Topology['nodes']): void {
+  for (const [place, { fault }] of complete.timeline.entries()) {
+    if (typeof fault.nodes !== 'object' || !('names' in fault.nodes) || dependsOnTarget(fault.nodes)) continue;
+    const unknown = fault.nodes.names.find((name) => !nodes.some((node) => node.name === name));
+    if (unknown !== undefined)
+      throw wrong(complete, `timeline.${place}: there is no ${unknown} among ${nodes.length} nodes`);
+  }
+}
+
 /** A shape that these nodes cannot have is refused here, not once everything has been started. */
-function checkLinks(complete: Experiment, { fault }: TimelineEntry, place: number): void {
-  if (fault.cuts === undefined || dependsOnTarget(fault.nodes)) return;
-  const nodes = clusterNodesOf({}, complete.cluster.nodes);
-  const tolerance = Math.floor((nodes.length - 1) / 3);
-  try {
-    fault.cuts?.({ nodes, tolerance }, likely(fault.nodes, nodes, tolerance));
-  } catch (error) {
-    // What else a fault throws is a defect of its own, and shows when it is used.
-    if (error instanceof RangeError) throw wrong(complete, `timeline.${place}: ${error.message}`);
+function checkLinks(complete: Experiment, { nodes, tolerance }: Topology): void {
+  for (const [place, { fault }] of complete.timeline.entries()) {
+    if (fault.cuts === undefined || dependsOnTarget(fault.nodes)) continue;
+    try {
+      fault.cuts({ nodes, tolerance }, likely(fault.nodes, nodes, tolerance));
+    } catch (error) {
+      // What else a fault throws is a defect of its own, and shows when it is used.
+      if (error instanceof RangeError) throw wrong(complete, `timeline.${place}: ${error.message}`);
+    }
   }
 }
 

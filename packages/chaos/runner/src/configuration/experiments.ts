@@ -2,13 +2,13 @@ import type { Checker } from '@qflow/checkers';
 import {
   at,
   type Experiment,
-  experiment,
   type Fault,
   type FaultData,
   Misuse,
   type NodeSelection,
   type Registry,
   type TimelineEntry,
+  unsizedExperiment,
   type Workload,
 } from '@qflow/core';
 import * as z from 'zod';
@@ -108,7 +108,7 @@ export const placedIn =
     }
   };
 
-/** Resolves the names in an experiment. @throws Misuse */
+/** Resolves the names in an experiment. The target is not known yet, so `sizedFor` has to follow. @throws Misuse */
 export function experimentFrom(written: WrittenExperiment, registry: Registry, placed: Placed): Experiment {
   const { name, nodes = 4, workload = workloadFor(written), allowsExits, beyondTolerance } = written;
   const timeline = timelineFrom(written, (data) => registry.fault(data), placed);
@@ -124,7 +124,7 @@ export function experimentFrom(written: WrittenExperiment, registry: Registry, p
     ...(allowsExits === true ? { allowsExits } : {}),
     ...(beyondTolerance === undefined ? {} : { beyondTolerance }),
   };
-  return placed([], () => experiment(definition));
+  return placed([], () => unsizedExperiment(definition));
 }
 
 export function workloadFrom(written: NonNullable<WrittenExperiment['workload']>, registry: Registry): Workload {

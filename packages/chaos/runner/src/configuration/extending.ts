@@ -3,14 +3,16 @@ import {
   configured,
   defaultStopConditions,
   type Experiment,
-  experiment,
   type Fault,
   type FaultData,
   Misuse,
   type Registry,
   type RunConfiguration,
   runConfigurationSchema,
+  sizedFor,
+  sizeOf,
   type Target,
+  unsizedExperiment,
 } from '@qflow/core';
 import { suggestion } from '../terminal/nearest.ts';
 import {
@@ -39,9 +41,6 @@ const boundToFaults = ['refuses-without-quorum', 'ledger-needs-quorum', 'sheds-i
 export const isInvariant = ({ name, timing, sizing, category = 'safety' }: Checker): boolean =>
   promisesOfApplications.includes(name) ||
   (!timing && !sizing && ['safety', 'durability'].includes(category) && !boundToFaults.includes(name));
-
-export const sizeOf = ({ services, size, attached }: Target, wanted: number): number =>
-  services?.flatMap(({ nodes }) => nodes).length ?? attached?.nodes ?? size ?? wanted;
 
 /** The workload and the invariants of another experiment under other faults. @throws Misuse */
 export function extending(written: WrittenExperiment, scope: Scope, placed: Placed = (_, make) => make()): Experiment {
@@ -94,7 +93,7 @@ export function extending(written: WrittenExperiment, scope: Scope, placed: Plac
     ...((allowsExits ?? base.allowsExits) && { allowsExits: true }),
     ...(beyondTolerance && { beyondTolerance }),
   };
-  return placed([], () => experiment(definition));
+  return placed([], () => sizedFor(target, unsizedExperiment(definition)));
 }
 
 function parsed(configuration: object): RunConfiguration {

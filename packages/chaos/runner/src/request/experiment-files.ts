@@ -1,4 +1,4 @@
-import { type Experiment, Misuse } from '@qflow/core';
+import { type Experiment, Misuse, sizedFor } from '@qflow/core';
 import { experimentsOf } from '@qflow/systems';
 import { openConfiguration } from '../configuration/document.ts';
 import { experimentFrom, experimentSchema, placedIn, type WrittenExperiment } from '../configuration/experiments.ts';
@@ -28,13 +28,15 @@ export function experimentInFile(
   const wrong = wrongIn(experimentSchema, said, []);
   if (wrong !== undefined) throw new Misuse(file, `${placeOf(wrong.path, wrong.isKey)}: ${wrong.message}`);
   const written = said as WrittenExperiment;
-  if (written.extends !== undefined) return extending(written, scopeOf(chosen, catalogues), placedIn(placeOf));
-  const plain = experimentFrom(written, catalogues.registry, placedIn(placeOf));
+  const placed = placedIn(placeOf);
+  if (written.extends !== undefined) return extending(written, scopeOf(chosen, catalogues), placed);
+  const unsized = experimentFrom(written, catalogues.registry, placed);
+  const plain = placed([], () => sizedFor(chosen.target, unsized));
   return chosen.own === null ? plain : experimentsOf(chosen.own, [plain]).find(({ name }) => name === plain.name)!;
 }
 
-/** Adds the experiments of a configuration that extend others: only the target knows those. @throws Misuse */
-export function withExtending(
+/** Completes the experiments of a configuration. Only the target knows their size, and the experiments that they extend. @throws Misuse */
+export function withWrittenExperiments(
   chosen: ChosenTarget,
   { experiments = [] }: Pick<Configuration, 'experiments'>,
   catalogues: Catalogues,
@@ -42,8 +44,14 @@ export function withExtending(
 ): ChosenTarget {
   const soFar = { ...chosen, experiments: [...chosen.experiments] };
   for (const [index, written] of experiments.entries()) {
-    if (typeof written === 'string' || written.extends === undefined) continue;
+    if (typeof written === 'string') continue;
     const placed = placedIn(open().placeOf, ['experiments', index]);
+    if (written.extends === undefined) {
+      soFar.experiments = soFar.experiments.map((one) =>
+        one.name === written.name ? placed([], () => sizedFor(chosen.target, one)) : one,
+      );
+      continue;
+    }
     placed(['name'], () => {
       if (soFar.experiments.some(({ name }) => name === written.name))
         throw new Misuse(written.name, `another experiment is named "${written.name}"; rename this one`);

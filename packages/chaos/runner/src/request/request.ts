@@ -40,7 +40,7 @@ import type { RunFlags } from '../terminal/run-flags.ts';
 import { withSelectedCases } from './cases.ts';
 import { type ChosenTarget, chosenTarget } from './chosen-target.ts';
 import { withSelectedEndpoints } from './endpoints.ts';
-import { experimentInFile, isExperimentFile, withExtending } from './experiment-files.ts';
+import { experimentInFile, isExperimentFile, withWrittenExperiments } from './experiment-files.ts';
 import { type Exploration, explorationOf, runsInSimulation } from './exploration.ts';
 import { maskFor } from './mask.ts';
 import { configuredFor } from './one-run.ts';
@@ -135,7 +135,7 @@ export async function resolveRequest(
   const catalogues = await withPlugins(known, flags.config, io);
   const { registry } = catalogues;
   const system = withSidecarImage(await chosenTarget(flags, file, io, catalogues, revised), flags.sidecarImage);
-  const chosenOne = withExtending(system, file, catalogues, () =>
+  const chosenOne = withWrittenExperiments(system, file, catalogues, () =>
     openConfiguration(flags.config!, io.workingDirectory),
   );
   const { target, name: targetName } = chosenOne;

@@ -6,10 +6,11 @@ import {
   Misuse,
   Obstacle,
   type SearchUsage,
+  sizeOf,
   type Target,
 } from '@qflow/core';
 import type { RunRequest } from '@qflow/runner';
-import { extending, isInvariant, scopeOf, sizeOf, suitesPlugin } from '@qflow/runner';
+import { extending, isInvariant, scopeOf, suitesPlugin } from '@qflow/runner';
 import { suggestion } from '@qflow/runner/terminal';
 import { type Action, actionsOf, coreUsages, usagesOf } from './offer.ts';
 import { type Scenario, writtenOf } from './scenario.ts';
