@@ -256,7 +256,7 @@ test('a dry run tells harm, victims, limits and needs, and starts and makes noth
   const { exitCode, out } = await ran('run nodes/leader-failure --dry-run --duration 4.5 --seed 7');
 
   expect(exitCode).toBe(0);
-  expect(out).toContain('Would run 1 experiment with qflow 0.7.0 on processes, seed 7. Nothing is started.');
+  expect(out).toContain('Would run 1 experiment with qflow 0.8.0 on processes, seed 7. Nothing is started.');
   expect(out).toMatch(/at 0.75 s: .*the leader/);
   expect(out).toContain('1 of 4 nodes faulty at once; allowed 1');
   expect(out).toContain('processes.kill');

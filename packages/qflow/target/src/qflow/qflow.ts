@@ -12,7 +12,7 @@ export function qflow(options: QflowOptions = {}): Target {
   const digest = programDigest(options.entry);
   return {
     name: 'qflow',
-    version: '0.7.0',
+    version: '0.8.0',
     ...(digest === undefined ? {} : { digest }),
     workloads: [
       'register',
