@@ -8,8 +8,8 @@ Top level:
   faults: Your own [faults made of commands](../faults.md#any-tool-is-a-fault), by name.
   plugins: Files and packages that [extend the tool](../extending.md).
   seed: Decides every random choice. Default random.
-  failureRate: The chance of each repetition of a fault, from 0 to 1. With 0 no fault is injected.
-  duration: The time for which each experiment injects faults. A bare number counts milliseconds.
+  failureRate: How many faults are injected, from 0 to 1. With 0.3 they are three times as many as by default, and with 0 none.
+  duration: The time for which each experiment injects faults, at the default `failureRate`. A bare number counts milliseconds.
   intensity: The strength of faults, from 0 to 1.
   blastRadius: The largest share of nodes that may be faulty at once, from 0 to 1.
   safetyChecks: Abort and heal when a stop condition holds.

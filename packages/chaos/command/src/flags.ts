@@ -60,7 +60,7 @@ export function addRunFlags(run: Command): void {
   run.optionsGroup('How hard:');
   option(
     '--failure-rate <share>',
-    'how likely the run injects each repetition of a fault, from 0 to 1; 0 injects no fault at all (0.1)',
+    'how many faults the run injects, from 0 to 1: 0.3 three times as many as the default, and 0 none (0.1)',
   );
   option(
     '--duration <time>',

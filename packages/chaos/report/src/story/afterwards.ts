@@ -45,11 +45,16 @@ function service(detail: ExperimentResult): readonly string[] {
   }
   const recovery = checks.find(({ name }) => isRecovery(name));
   const [found] = (recovery?.evidence ?? []) as readonly { readonly tookMs?: number }[];
+  const isOfSeveral = (detail.recoveries?.length ?? 0) > 1;
   const back =
     recovery?.verdict === 'pass' && found?.tookMs !== undefined
-      ? [`all was as before ${duration(found.tookMs)} after it`]
+      ? [
+          isOfSeveral
+            ? `the longest recovery took ${duration(found.tookMs)}`
+            : `all was as before ${duration(found.tookMs)} after it`,
+        ]
       : recovery?.verdict === 'fail'
-        ? [`it was not as before within ${allowed}`]
+        ? [isOfSeveral ? `a recovery took longer than ${allowed}` : `it was not as before within ${allowed}`]
         : [];
   if (detail.metrics.availability?.value === 1 && recovery?.verdict === 'pass') return ['every request was served'];
   const first = firstServedAfterMs ?? 0;

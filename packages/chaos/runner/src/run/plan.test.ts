@@ -26,11 +26,23 @@ test('a plan shows faults at the intensity of the run', async () => {
 });
 
 test('a plan shows rounds, the fitted size, and the wait for a failover', async () => {
-  const planned = await planOf('nodes/multiple-failures', { duration: 300_000, blastRadius: 0.1 });
+  const planned = await planOf('network/asymmetric-partition', { duration: 300_000, blastRadius: 0.1 });
 
-  expect(planned).toContain('in rounds of 3.6 s');
+  expect(planned).toContain('in 22 rounds of 12 s');
   expect(planned).toContain('1 of 10 nodes');
-  expect(planned).toMatch(/at 0.5 s: kill 1 node .*waits up to 15 s for a failover/);
+  expect(planned).toMatch(/at 0.5 s: cut .*waits up to 15 s for a failover/);
+  expect(planned).toContain('Measures a failover once');
+});
+
+test('a question about several faults at once is not thinned out to fit a blast radius', async () => {
+  expect(await planOf('nodes/multiple-failures', { blastRadius: 0.1 })).toContain(
+    'Give it --blast-radius 0.29 or more',
+  );
+});
+
+test('a plan gives the faults and the time of the whole run, which grow with the failure rate', async () => {
+  expect(await planOf('network/split-brain', {})).toContain('In total: about 3 faults in 19 s');
+  expect(await planOf('network/split-brain', { failureRate: 0.3 })).toContain('In total: about 9 faults in 50 s');
 });
 
 test('the plan of all experiments fits two screens, and keeps the limits', async () => {

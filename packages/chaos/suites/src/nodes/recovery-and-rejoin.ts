@@ -23,10 +23,12 @@ export const recoveryAndRejoin = experiment({
     when('proposal-half-sent', restart({ nodes: 'leader' }), {
       afterMs: seconds(3.8),
       lastsMs: seconds(0.5),
+      orAtOnce: true,
     }),
     when('proposal-half-sent', restart({ nodes: 'leader' }), {
       afterMs: seconds(4.8),
       lastsMs: seconds(0.5),
+      orAtOnce: true,
     }),
     at(seconds(5.8), damageLog({ nodes: anyNode, how: 'tear' }), { lastsMs: seconds(0.4), ifPossible: true }),
     at(seconds(6.8), damageLog({ nodes: anyNode, how: 'flip' }), { lastsMs: seconds(0.4), ifPossible: true }),

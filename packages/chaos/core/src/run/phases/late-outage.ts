@@ -9,7 +9,7 @@ import { missedBy, runMs, stoppedAgain } from './steady-service.ts';
 
 const POLL_MS = 250;
 
-/** These causes come from the node. A read may also fail for its size or its form, and then only a small request shows an outage. */
+/** These causes come from the node. A read may also fail for its size or its form, and then only a failed write shows an outage. */
 const refusals: readonly OperationEvent['cause'][] = ['refused', 'reset', 'status'];
 
 interface LateOutage {
@@ -28,8 +28,9 @@ export async function comesBack(stage: Stage, requests: readonly Request[]): Pro
   if (stage.recovery?.isRecovered !== true) return false;
   const outages = await Promise.all(
     serversOf(stage.cluster).map((node) => {
-      const last = requests.findLast(({ invocation }) => invocation.node === node.name);
-      return last?.completion === undefined || isServed(last.completion) ? null : outageOf(stage, node, last);
+      const own = requests.filter(({ invocation }) => invocation.node === node.name);
+      const last = own.at(-1);
+      return last === undefined || !hasFailed(last) ? null : outageOf(stage, node, last, own.every(hasFailed));
     }),
   );
   const lasting = outages.find((outage) => outage?.error !== undefined);
@@ -38,16 +39,23 @@ export async function comesBack(stage: Stage, requests: readonly Request[]): Pro
   const { node, error, fromMs, isRefusal } = lasting;
   await stage.host.read();
   stage.nodeOutages.set(fromMs, { fromMs, toMs: runMs(stage), isOver: false });
-  const missed = missedBy(`${node} served none of the final reads (${error})`, stage.experiment.recovery);
+  const missed = missedBy(`${node} was down at the final reads (${error})`, stage.experiment.recovery);
   stage.recovery = stoppedAgain(stage, { ...missed, ...(isRefusal && { isRefusal }) }, fromMs);
   return false;
 }
 
-/** Null where the node serves, and only that read fails. */
-async function outageOf(stage: Stage, node: ClusterNode, failed: Request): Promise<LateOutage | null> {
+const hasFailed = ({ completion }: Request): boolean => completion !== undefined && !isServed(completion);
+
+/** Null where the node serves, and only that read fails. @param isEveryRead no other read of the node was served either */
+async function outageOf(
+  stage: Stage,
+  node: ClusterNode,
+  failed: Request,
+  isEveryRead: boolean,
+): Promise<LateOutage | null> {
   const { experiment, processes, cluster, cut } = stage;
   const { workload, recovery } = experiment;
-  const isRefused = failed.invocation.f === 'read' && refusals.includes(failed.completion!.cause);
+  const isRefused = isEveryRead && failed.invocation.f === 'read' && refusals.includes(failed.completion!.cause);
   const outage = { node: node.name, fromMs: runMs(stage, failed.invocation.time) };
   const endMs = runMs(stage) + recovery.withinMs;
   for (let attempt = 1; ; attempt++) {

@@ -79,7 +79,7 @@ test.each([
   const { verdict, reason, metrics } = await run({}, finalRead);
 
   expect(verdict).toBe('fail');
-  expect(reason).toMatch(/^back-to-steady-state: service stopped again .* n1 served none of the final reads/);
+  expect(reason).toMatch(/^back-to-steady-state: service stopped again .* n1 was down at the final reads/);
   expect(metrics.healToRecovery).toMatchObject({ value: null, atLeast: expect.any(Number) });
   expect(metrics.mttr).toMatchObject({ value: null, atLeast: expect.any(Number) });
 });
