@@ -167,8 +167,10 @@ export class Victims {
    * @throws NodeIsAwaited where a victim is just being harmed by another fault, or is away by one and will be back
    */
   async #waitsForNobody(victims: readonly ClusterNode[], injection: Injection): Promise<void> {
-    const { cluster, waitsForNodes = false } = this.#options;
+    const { cluster } = this.#options;
     const { entry, atMs } = injection.opportunity;
+    // A fault at a failpoint has no time to miss.
+    const waitsForNodes = this.#options.waitsForNodes === true || 'when' in entry.starts;
     const downBy = new Set<Injection>();
     for (const node of victims) {
       const others = this.#harmed.get(node.name) ?? [];
