@@ -18,6 +18,7 @@ import type { Load } from '../workloads/driver.ts';
 import type { LogicalProcesses } from '../workloads/logical-processes.ts';
 import type { FailureInjector } from './injection/injector.ts';
 import type { Supervisor } from './injection/supervisor.ts';
+import type { Request } from './phases/requests.ts';
 
 /** The parts of an experiment: what each phase finds when it begins. */
 export const phaseNames = [
@@ -77,7 +78,11 @@ export interface Stage {
   readonly nodeOutages: Map<number, Interval>;
   /** When the run last resumed the load, or restarted a node that had exited. No recovery can be seen before that. */
   restoredAtMs: number | null;
-  /** Writes that asked whether a node was back. They have to end before the final reads. */
+  /** All requests of the history so far, in their order. */
+  requests(): readonly Request[];
+  /** The reads at the `readable` nodes, which are kept out of the history. */
+  readonly readProbes: Request[];
+  /** Requests that asked whether a node was back. They have to end before the final reads. */
   readonly openProbes: Promise<unknown>[];
   recovery: RecoveryOutcome | null;
   /** The name of the operation that the system did not serve again after a fault. */

@@ -215,6 +215,14 @@ describe('a recovery that takes 8 s', () => {
     },
   );
 
+  test('of reads is timed where the workload only writes', async () => {
+    const changes = { ...thenIdle, workload: set({ ratePerSecond: 20 }) };
+
+    const { verdict, metrics } = await run(refusesReadsAtOneNode, promised(10_000), changes);
+
+    expect([verdict, metrics.healToRecovery?.value]).toEqual(['pass', near8s]);
+  });
+
   test('fails after an earlier fault too, and holds the next one back', async () => {
     let isFirst = true;
     const once: Habit = (moment) => {
@@ -225,7 +233,7 @@ describe('a recovery that takes 8 s', () => {
 
     const { faults, ...detail } = await run(once, promised(4_000), twice);
 
-    expect(detail).toMatchObject(failed('at n3'));
+    expect(detail).toMatchObject(failed(' n3'));
     expect(faults[1]!.injectedAtMs! - faults[0]!.healedAtMs!).toBeGreaterThan(8_000);
   });
 

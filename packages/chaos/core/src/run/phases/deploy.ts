@@ -28,6 +28,7 @@ import { ExperimentOver, type PhaseName, type Stage } from '../stage.ts';
 import { isDrawnWorld } from '../verdict/findings.ts';
 import { withTimedSignals } from './application.ts';
 import { callHook } from './hooks.ts';
+import { requestsFromNow } from './requests.ts';
 import { tellHoldings } from './tell-holdings.ts';
 
 export interface ExperimentRequest {
@@ -178,6 +179,8 @@ export async function deploy(request: ExperimentRequest, history: RecordedHistor
     recoveries: new Map(),
     nodeOutages: new Map(),
     restoredAtMs: null,
+    requests: requestsFromNow(history),
+    readProbes: [],
     openProbes: [],
     recovery: null,
     liveness: null,

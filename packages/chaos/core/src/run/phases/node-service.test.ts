@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { serviceByNode } from './node-service.ts';
-import type { Sample } from './steadiness.ts';
+import type { Sample } from './sample.ts';
 
 /** One write every 250 ms: `+` is served in 10 ms, `!` refused in 10 ms, `-` times out after 2 s, and a space is no request. */
 function backMsAfter(requests: string, baselineShare = 1): number {

@@ -7,7 +7,7 @@
  */
 import { maxBy, minBy } from 'es-toolkit/array';
 import { groupsOf } from '../../groups.ts';
-import type { Demand, Sample } from './steadiness.ts';
+import type { Demand, Sample } from './sample.ts';
 
 /** A node that serves nothing for so long has an outage. It is also the longest time for which a node that is not back goes unasked. */
 export const SILENCE_MS = 500;
@@ -25,16 +25,19 @@ export interface NodeService {
   readonly lastFailure?: Sample | undefined;
 }
 
-/** The service of each node that was asked, and of each that has to serve a write. */
-export function serviceByNode(samples: readonly Sample[], { nodes, baselineShare }: Demand): readonly NodeService[] {
+/** The service of each node that was asked, and of each that has to serve. */
+export function serviceByNode(samples: readonly Sample[], demand: Demand): readonly NodeService[] {
+  const { nodes, readable = [], baselineShare } = demand;
   const leastFailures = Math.max(2, Math.ceil(Math.log(CHANCE) / Math.log(1 - baselineShare)));
   const ended = samples.filter(({ node, isServed }) => node !== undefined && isServed !== null);
   const asked = groupsOf(ended, ({ node, isRead }) => `${isRead} ${node}`).map((own) => {
     const { node = '', isRead = false } = own[0];
-    return { node, isRead, ...lastOutageOf(own, leastFailures, !isRead && nodes.includes(node)) };
+    return { node, isRead, ...lastOutageOf(own, leastFailures, nodes.includes(node)) };
   });
-  const unasked = nodes.filter((node) => !asked.some((one) => one.node === node && !one.isRead));
-  return [...asked, ...unasked.map((node) => ({ node, isRead: false, backMs: Infinity, downMs: 0 }))];
+  const unasked = nodes
+    .flatMap((node) => (readable.includes(node) ? [false, true] : [false]).map((isRead) => ({ node, isRead })))
+    .filter(({ node, isRead }) => !asked.some((one) => one.node === node && one.isRead === isRead));
+  return [...asked, ...unasked.map((one) => ({ ...one, backMs: Infinity, downMs: 0 }))];
 }
 
 /** Of several nodes that are not back, the one that has failed last. */

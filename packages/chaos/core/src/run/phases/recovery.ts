@@ -10,7 +10,7 @@ import { livenessOf } from './liveness.ts';
 import { answering, apart, behind, caughtUp, withoutVotes } from './node-states.ts';
 import { Steps } from './recovery-steps.ts';
 import { refusalHint } from './refusal-hint.ts';
-import { requestsSince } from './requests.ts';
+import { sentBetween } from './requests.ts';
 import { runMs, servesAgain, steadyService, timeEarlierRecoveries } from './steady-service.ts';
 
 /** A node that has just come back on a busy machine is slow to answer; one that is down refuses at once. */
@@ -122,7 +122,7 @@ async function diagnose(stage: Stage): Promise<void> {
 }
 
 function firstServedAfterMs(stage: Stage, fromMs: number): number | null {
-  const firstNs = requestsSince(stage.history, stage.history.startNs() + fromMs * 1e6)()
+  const firstNs = sentBetween(stage.requests(), stage.history.startNs() + fromMs * 1e6)
     .flatMap(({ invocation, completion }) =>
       invocation.due !== undefined && completion !== undefined && isServed(completion) ? completion.time : [],
     )

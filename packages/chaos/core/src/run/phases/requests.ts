@@ -1,4 +1,5 @@
 import { isOperation, type OperationEvent } from '@qflow/checkers';
+import sortedIndexBy from 'es-toolkit/compat/sortedIndexBy';
 import { onlyReads, REFUSED } from '../../cluster/client.ts';
 import type { RecordedHistory } from '../../history/record.ts';
 
@@ -9,14 +10,10 @@ export interface Request {
 }
 
 /** Follows a growing history. The returned function gives all requests that were sent since this call, in order. */
-export const requestsFromNow = (history: Pick<RecordedHistory, 'soFar'>): (() => readonly Request[]) =>
-  requestsSince(history, Infinity);
-
-/** The same from a time that has passed. */
-export function requestsSince(history: Pick<RecordedHistory, 'soFar'>, fromNs: number): () => readonly Request[] {
+export function requestsFromNow(history: Pick<RecordedHistory, 'soFar'>): () => readonly Request[] {
   const requests: Request[] = [];
   const open = new Map<number, Request>();
-  let position = history.soFar().events.findLastIndex((event) => isOperation(event) && event.time < fromNs) + 1;
+  let position = history.soFar().events.length;
   return () => {
     const { events } = history.soFar();
     for (const event of events.slice(position).filter(isOperation)) {
@@ -32,6 +29,17 @@ export function requestsSince(history: Pick<RecordedHistory, 'soFar'>, fromNs: n
     position = events.length;
     return requests;
   };
+}
+
+/** The requests that were sent from one time up to another, out of all in their order. */
+export function sentBetween(requests: readonly Request[], fromNs: number, toNs = Infinity): readonly Request[] {
+  const placeOf = (time: number): number =>
+    sortedIndexBy<{ invocation: { time: number } }>(
+      requests,
+      { invocation: { time } },
+      ({ invocation }) => invocation.time,
+    );
+  return requests.slice(placeOf(fromNs), placeOf(toNs));
 }
 
 /** A write that is rightly refused shows service, too. */

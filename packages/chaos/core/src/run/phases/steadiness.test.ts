@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { keepsRefusing, type Sample, steadiness } from './steadiness.ts';
+import type { Sample } from './sample.ts';
+import { keepsRefusing, steadiness } from './steadiness.ts';
 
 /** One character a second: `+` served, `!` refused at once, `-` timed out, `?` still open. */
 function after<Found>(seconds: string, judge: (...given: Parameters<typeof steadiness>) => Found) {

@@ -1,34 +1,6 @@
 import { SUCCESS_TOLERANCE } from '../../metrics/outages.ts';
 import { lastOf, serviceByNode } from './node-service.ts';
-
-/** One request after the last fault. */
-export interface Sample {
-  /** In the plural, such as `reads`. Null: it counts in no share of served requests, and only for its node. */
-  readonly kind: string | null;
-  /** The node that was asked. */
-  readonly node?: string | undefined;
-  /** Its success does not show that its node takes writes. */
-  readonly isRead?: boolean;
-  /** The name of its operation. */
-  readonly f?: string;
-  /** When it was sent, in milliseconds since the last fault was removed. */
-  readonly atMs: number;
-  readonly endedMs?: number | undefined;
-  /** Null while it is open. */
-  readonly isServed: boolean | null;
-  /** Its response came long before the timeout. */
-  readonly isPrompt?: boolean;
-}
-
-export interface Demand {
-  /** Steady service lasts at least so long, */
-  readonly forMs: number;
-  /** and begins within this time. */
-  readonly withinMs: number;
-  readonly baselineShare: number;
-  /** Each of these has to serve a write. */
-  readonly nodes: readonly string[];
-}
+import type { Demand, Sample } from './sample.ts';
 
 type Steadiness =
   | { readonly afterMs: number }
@@ -52,7 +24,11 @@ export function steadiness(samples: readonly Sample[], nowMs: number, demand: De
   }
   // A node that has not been asked since the bound may have been back in time.
   if (backMs === Infinity && (lastFailure?.atMs ?? 0) <= demand.withinMs) return null;
-  return { missing: `${node} does not serve ${isRead ? 'reads' : 'requests'}`, f: lastFailure?.f, isRefusal: false };
+  return {
+    missing: `${node} does not serve ${isRead ? 'reads' : 'requests'}`,
+    f: lastFailure?.operation?.f,
+    isRefusal: false,
+  };
 }
 
 /**
@@ -90,7 +66,7 @@ function steadyShares(
   const where = failing!.size > 0 && failing!.size < asked!.size ? ` at ${[...failing!].sort().join(', ')}` : '';
   return {
     missing: `${lacking} are not served steadily: ${failed.length} of ${sent.length} failed${where}, the last after ${lastMs} ms`,
-    f: failed.at(-1)?.f,
+    f: failed.at(-1)?.operation?.f,
     isRefusal: hasRelapsed && failed.every(({ isPrompt }) => isPrompt),
   };
 }

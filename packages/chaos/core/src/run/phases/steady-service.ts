@@ -12,8 +12,9 @@ import { faultIntervals } from '../injection/injection.ts';
 import type { MissedRecovery, Stage } from '../stage.ts';
 import { errorsExcusedForMs, mayLoseLeader } from './excuse.ts';
 import { lastOf, SILENCE_MS, serviceByNode } from './node-service.ts';
+import type { Demand } from './sample.ts';
 import { ServiceWatch } from './service-watch.ts';
-import { type Demand, keepsRefusing, SLICE_MS, steadiness } from './steadiness.ts';
+import { keepsRefusing, SLICE_MS, steadiness } from './steadiness.ts';
 
 const LEAST_REQUESTS = 10;
 /** A single error of an operation is no trend, so each has to occur several times. */
@@ -94,13 +95,14 @@ function steadyMsOf({ experiment, schedule }: Stage): number {
 
 const watchFrom = (stage: Stage, fromMs: number) => new ServiceWatch(stage, stage.history.startNs() + fromMs * 1e6);
 
-const demandOf = ({ experiment, cluster, baselineShare }: Stage, forMs: number): Demand => ({
+const demandOf = ({ experiment, cluster, baselineShare, readable }: Stage, forMs: number): Demand => ({
   forMs: Math.max(forMs, SLICE_MS, (LEAST_REQUESTS / experiment.workload.ratePerSecond) * 1_000),
   withinMs: experiment.recovery.withinMs,
   baselineShare: baselineShare ?? 1,
   nodes: serversOf(cluster)
     .slice(0, experiment.cluster.clients)
     .map(({ name }) => name),
+  readable: readable.map(({ name }) => name),
 });
 
 export const missedBy = (missing: string, { withinMs }: Pick<Demand, 'withinMs'>): MissedRecovery => ({

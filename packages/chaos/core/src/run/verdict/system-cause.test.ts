@@ -12,7 +12,7 @@ import { memoryPlace } from '../place.ts';
 import { ChaosTestRunner } from '../runner.ts';
 
 /** @param finalRead the outcome of every final read, in place of the system's own */
-async function run(flaws: Flaws, finalRead?: Outcome) {
+async function run(flaws: Flaws, finalRead?: Outcome | (() => Outcome | undefined)) {
   const fake = fakeEnvironment(flaws);
   let phase = '';
   const environment: Environment = {
@@ -25,7 +25,9 @@ async function run(flaws: Flaws, finalRead?: Outcome) {
           const client = cluster.client(node);
           return {
             close: () => client.close(),
-            apply: async (...given) => (phase === 'final-reads' && finalRead) || client.apply(...given),
+            apply: async (...given) =>
+              (phase === 'final-reads' && (typeof finalRead === 'function' ? finalRead() : finalRead)) ||
+              client.apply(...given),
           };
         },
       };
@@ -82,4 +84,12 @@ test.each([
   expect(reason).toMatch(/^back-to-steady-state: service stopped again .* n1 was down at the final reads/);
   expect(metrics.healToRecovery).toMatchObject({ value: null, atLeast: expect.any(Number) });
   expect(metrics.mttr).toMatchObject({ value: null, atLeast: expect.any(Number) });
+});
+
+test('final reads are repeated after an outage that ends within the bound', async () => {
+  let attempts = 0;
+
+  const { verdict } = await run({}, () => (++attempts <= 60 ? error : undefined));
+
+  expect([verdict, attempts > 60]).toEqual(['pass', true]);
 });
