@@ -323,6 +323,8 @@ test('under a light load, each failed request stands for the time until the next
   expect(outages(light((dueMs) => dueMs === 1_500 || dueMs === 2_000))).toEqual([
     { fromMs: 1_500, toMs: 2_505, isOver: true },
   ]);
+  // One of three nodes is down.
+  expect(outages(light((dueMs) => dueMs === 1_500 || dueMs === 3_000))).toMatchObject([{ fromMs: 1_500, toMs: 3_505 }]);
   expect(
     measure(
       'mttr',

@@ -15,8 +15,8 @@ export const SUCCESS_TOLERANCE = 0.9;
 /** Success is judged over windows of this length, one beginning every step. Milliseconds. */
 const WINDOW_MS = 500;
 const STEP_MS = 100;
-/** Fewer successes in a row do not show that the share of successes is back within the tolerance. */
-const SUCCESSES_BETWEEN_OUTAGES = 10;
+/** Under a light load, the healthy nodes serve a few requests between two that fail at a faulty one. Those do not end its outage. */
+const SUCCESSES_BETWEEN_OUTAGES = 3;
 
 /** Later than this many times the baseline's median, and than this many milliseconds, is too late to count as success. */
 const LATE_FACTOR = 10;

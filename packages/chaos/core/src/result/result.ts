@@ -264,7 +264,7 @@ export const detailSchema = z.strictObject({
   patterns: z.array(patternSchema).optional(),
   /** What the charts of a report are drawn from. Absent when metrics were not collected. */
   series: z.array(seriesBucketSchema).optional(),
-  /** The outages that MTTR and MTBF count, at most one for each fault. Absent when metrics were not collected. */
+  /** All outages, of which MTTR and MTBF count the longest of each fault. Absent when metrics were not collected. */
   outages: z.array(intervalSchema).optional(),
   /** Each time from the removal of a fault until the system had recovered. The check of the recovery reports the longest. */
   recoveries: z.array(intervalSchema).optional(),

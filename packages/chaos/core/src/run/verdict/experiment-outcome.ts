@@ -13,7 +13,7 @@ import { operationsUnderHarm } from '../../metrics/availability.ts';
 import { measureAll } from '../../metrics/catalogue.ts';
 import { downtimeMetrics } from '../../metrics/downtime.ts';
 import { type Measured, measured, type Timings } from '../../metrics/measured.ts';
-import { type Outage, observedSpan, outagesOfFaults } from '../../metrics/outages.ts';
+import { type Outage, observedSpan, outages, outagesOfFaults } from '../../metrics/outages.ts';
 import { patternsOf } from '../../metrics/patterns/catalogue.ts';
 import { seriesOf, seriesParts } from '../../metrics/series.ts';
 import { underFaults } from '../../metrics/under-faults.ts';
@@ -146,9 +146,7 @@ export function closing(
       ...(isMeasured ? { ...downtimeMetrics(run, faults), ...measureAll(run, request.metrics) } : {}),
       ...budgetMetrics(stage),
     },
-    ...(isMeasured
-      ? { series: seriesOf(run), seriesParts: seriesParts(run), outages: [...samplesOf(run).outages] }
-      : {}),
+    ...(isMeasured ? { series: seriesOf(run), seriesParts: seriesParts(run), outages: [...(outages(run) ?? [])] } : {}),
     ...(run.recoveries.length > 0 && { recoveries: [...run.recoveries] }),
     ...(patterns.length === 0 ? {} : { patterns }),
     ...(stage.abort === null ? {} : { abort: stage.abort }),
