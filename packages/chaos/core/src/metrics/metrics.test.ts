@@ -100,6 +100,12 @@ test('a single failure is no outage, the last one neither', () => {
   expect(outages(run((dueMs) => (dueMs === 4_980 ? null : 5)))).toEqual([]);
 });
 
+test('responses that are still slow at the end of the load end their outage', () => {
+  const slow = run((dueMs) => (dueMs >= 4_000 ? 200 : 5));
+
+  expect(measure('mttr', slow)).toMatchObject({ value: 1_180, n: 1 });
+});
+
 test('an outage does not end with the load, however long the recovery goes on after that', () => {
   const dead = run((dueMs) => (dueMs >= 2_000 ? null : 5));
   const phases = new Map([...dead.phases, ['recovery', { fromMs: 5_000, toMs: 90_000 }]]);

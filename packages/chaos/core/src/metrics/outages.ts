@@ -63,7 +63,8 @@ export function outages(run: Measured): readonly Outage[] | null {
     if (without.length === 0 || (isServing && (window.length - without.length) / window.length >= needed)) continue;
 
     const backMs = servedFromMs[first + window.lastIndexOf(without.at(-1)!)]!;
-    const isOver = backMs < Infinity && fromMs + WINDOW_MS < observed.toMs;
+    // The load ends once requests are served again, so an outage of slow responses ends with the last of them.
+    const isOver = backMs < Infinity && (isServing || fromMs + WINDOW_MS < observed.toMs);
     const lateEndsMs = without.flatMap(({ isServed, endedMs }) => (isServed ? endedMs! : []));
     const toMs = Math.max(isOver ? backMs : observed.toMs, ...lateEndsMs);
     found.push({ fromMs: without[0]!.dueMs, toMs, isOver });
