@@ -53,7 +53,7 @@ export interface Timings {
 }
 
 /** A history as the metrics read it: once, in milliseconds since the run's start. */
-export interface Measured extends Timings {
+export interface Measured extends Partial<Timings> {
   readonly operations: readonly ScheduledOperation[];
   readonly phases: ReadonlyMap<string, Span>;
   /** Proved harm, in order of its beginning. */
@@ -64,7 +64,7 @@ export interface Measured extends Timings {
   readonly endMs: number;
 }
 
-export function measured(history: History, startNs: number, timings: Timings): Measured {
+export function measured(history: History, startNs: number, timings?: Timings): Measured {
   const atMs = (time: number): number => (time - startNs) / 1e6;
   const last = history.events.reduce((latest, { time }) => Math.max(latest, time), startNs);
   return {

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { type FaultRecord, metricSchema } from '../result/result.ts';
 import { measureAll, metricCatalogue } from './catalogue.ts';
 import { downtimeMetrics } from './downtime.ts';
-import type { Measured, ScheduledOperation } from './measured.ts';
+import type { Interval, Measured, ScheduledOperation } from './measured.ts';
 import { outages } from './outages.ts';
 import { seriesOf, seriesParts } from './series.ts';
 import { meanOf, meanTimeOf, quantileOf, shareOf, studentT } from './statistics.ts';
@@ -116,7 +116,7 @@ test('an outage does not end with the load, however long the recovery goes on af
 describe('an outage of a second, and two blips after it', () => {
   const isDown = (dueMs: number) =>
     [between(1_000, 2_000), between(3_000, 3_100), between(4_000, 4_100)].some((is) => is(dueMs));
-  const under = (...faults: Measured['faults']) => run((dueMs) => (isDown(dueMs) ? null : 5), { faults });
+  const under = (...faults: Interval[]) => run((dueMs) => (isDown(dueMs) ? null : 5), { faults });
 
   test('are one outage of their fault, for MTTR and MTBF alike', () => {
     const measured = under(over(1_000, 1_500));
@@ -144,7 +144,7 @@ test('a node that serves nothing after a fault is an outage, although few reques
 });
 
 test('the time from the healing is the longest recovery that the run has timed', () => {
-  const timed = (...recoveries: Measured['recoveries']) =>
+  const timed = (...recoveries: Interval[]) =>
     measure(
       'healToRecovery',
       run(() => 5, { recoveries }),

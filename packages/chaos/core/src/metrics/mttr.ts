@@ -34,7 +34,7 @@ export const healToRecovery: Metric = {
   name: 'healToRecovery',
   unit: 'ms',
   definition: 'Longest time from the removal of a fault until every node served steadily and had caught up.',
-  measure: ({ recoveries }) =>
+  measure: ({ recoveries = [] }) =>
     recoveries.length === 0 ? nothing('no recovery was timed') : longestOf(recoveries, 'the system did not recover'),
 };
 

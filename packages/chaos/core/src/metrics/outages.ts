@@ -31,7 +31,7 @@ export type Outage = Interval;
  * Null where there is no telling: there was no harm phase, or nothing was served before it to compare with.
  */
 export function outages(run: Measured): readonly Outage[] | null {
-  const { operations, phases, nodeOutages } = run;
+  const { operations, phases, nodeOutages = [] } = run;
   const observed = observedSpan(run);
   const baseline = phases.get('baseline');
   if (observed === undefined || baseline === undefined) return null;
@@ -102,7 +102,7 @@ export function joined(intervals: readonly Interval[], apartMs = 0): readonly In
 export function outagesOfFaults(run: Measured): readonly (Outage & { readonly faultMs: number })[] | null {
   const found = outages(run);
   if (found === null) return null;
-  const faults = joined(run.faults);
+  const faults = joined(run.faults ?? []);
   const byFault = groupBy(found, ({ fromMs, toMs }) => faults.findLast((fault) => fault.fromMs <= (fromMs + toMs) / 2));
   return [...byFault].flatMap(([fault, own]) => {
     if (fault === undefined) return [];

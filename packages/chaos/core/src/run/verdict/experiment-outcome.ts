@@ -78,7 +78,8 @@ export function closing(
   const { marks = [], mechanisms } = request.target.extension ?? {};
   stage.history.phase('judgement');
   const history = stage.history.frozen();
-  const run = measured(history, stage.history.startNs(), timingsOf(stage));
+  const timings = timingsOf(stage);
+  const run = measured(history, stage.history.startNs(), timings);
   const { supervisor } = stage;
   const found = judge({
     experiment,
@@ -147,7 +148,7 @@ export function closing(
       ...budgetMetrics(stage),
     },
     ...(isMeasured ? { series: seriesOf(run), seriesParts: seriesParts(run), outages: [...(outages(run) ?? [])] } : {}),
-    ...(run.recoveries.length > 0 && { recoveries: [...run.recoveries] }),
+    ...(timings.recoveries.length > 0 && { recoveries: [...timings.recoveries] }),
     ...(patterns.length === 0 ? {} : { patterns }),
     ...(stage.abort === null ? {} : { abort: stage.abort }),
     residue: residue.map((finding) => ({ ...finding })),
