@@ -242,7 +242,7 @@ export const detailSchema = z.strictObject({
   waitsMs: z.record(z.string(), z.number()).optional(),
   /** Of an inconclusive experiment: the system did not start, serve or give its data back, and no starved host explains that. */
   isCausedBySystem: z.literal(true).optional(),
-  /** Of an inconclusive experiment: it missed its start, its steady state or a bound while the host was starved. */
+  /** It missed its start, its steady state, a bound or the deadline of its faults while the host was starved. */
   isHostStarved: z.literal(true).optional(),
   /**
    * All attempts, if it was repeated because of a starved host. The other fields are those of the last one, and `artefacts` also names

@@ -5,6 +5,13 @@ import { type Circumstances, violationOf } from './judge-stop-condition.ts';
 /** A stop condition tripped, or could not be judged. */
 export class StoppedForSafety extends Error {
   override readonly name = 'StoppedForSafety';
+  /** The stop condition that has tripped, if one has. */
+  readonly stop: StopCondition['stop'] | undefined;
+
+  constructor(message: string, stop?: StopCondition['stop']) {
+    super(message);
+    this.stop = stop;
+  }
 }
 
 export interface MonitorOptions extends Omit<Circumstances, 'startMs' | 'nowMs'> {
@@ -76,7 +83,7 @@ async function watch(
     if (signal.aborted) return;
     sinceMs = violation === null ? null : (sinceMs ?? nowMs);
     if (violation !== null && sinceMs !== null && nowMs - sinceMs >= toleratedMs) {
-      stop(new StoppedForSafety(violation));
+      stop(new StoppedForSafety(violation, condition.stop));
     }
     options.onReading?.(condition, violation === null);
     if (signal.aborted) return;

@@ -334,3 +334,13 @@ test('a fault that only widens a window decides nothing, and is not counted', ()
     reason: expect.stringMatching(/1 verified fault$/),
   });
 });
+
+test('of the stops for safety, only a deadline that was missed on a starved host asks for a repeat', () => {
+  const starvation = '9000 ms without running';
+  const stopped = (stop: 'deadline' | 'quorum-lost', host: string | null) =>
+    verdictOf([holds], { cut: new StoppedForSafety('stopped', stop), starvation: host });
+
+  expect(stopped('deadline', starvation)).toMatchObject({ verdict: 'aborted', isHostStarved: true });
+  expect(stopped('deadline', null).isHostStarved).toBeUndefined();
+  expect(stopped('quorum-lost', starvation).isHostStarved).toBeUndefined();
+});

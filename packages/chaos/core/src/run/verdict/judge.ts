@@ -80,6 +80,9 @@ function verdictOf(judged: readonly Judged[], findings: Findings): Outcome {
     return open(`${messageOf(findings.lost)}; something may be left behind`, left.what);
   if (left !== undefined) return because('fail', 'something was left behind', left.what);
 
+  // A starved host also slows the verification of faults down, so the experiment is worth a repeat.
+  if (cut instanceof StoppedForSafety && cut.stop === 'deadline' && findings.starvation !== null)
+    return starved(because('aborted', 'stopped for safety', cut.message));
   if (cut instanceof StoppedForSafety || cut instanceof Halted)
     return because('aborted', 'stopped for safety', cut.message);
   if (cut instanceof Interrupted) return { verdict: 'aborted', reason: cut.message };
