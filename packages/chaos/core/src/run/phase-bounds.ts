@@ -41,9 +41,8 @@ export async function guardPhases(stage: Stage, pauseMs: number, signal: AbortSi
     const withinMs = Math.round(phaseWithinMs(stage, pauseMs));
     const hangs = nowMs() > stage.phase.progressedAtMs + withinMs;
     if (lost !== null || hangs) {
-      cut.abort(
-        lost === null ? new TookTooLong(`the phase "${stage.phase.name}"`, withinMs) : new StoppedForSafety(lost),
-      );
+      const phase = `the phase "${stage.phase.name}"`;
+      cut.abort(lost === null ? new TookTooLong(phase, withinMs) : new StoppedForSafety(lost, 'uncared'));
       stage.load?.stop().catch(() => undefined);
       throw cut.signal.reason;
     }

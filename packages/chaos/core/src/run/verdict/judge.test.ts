@@ -335,12 +335,15 @@ test('a fault that only widens a window decides nothing, and is not counted', ()
   });
 });
 
-test('of the stops for safety, only a deadline that was missed on a starved host asks for a repeat', () => {
+test('of the stops for safety, only those of a slow tool on a starved host ask for a repeat', () => {
   const starvation = '9000 ms without running';
-  const stopped = (stop: 'deadline' | 'quorum-lost', host: string | null) =>
+  const stopped = (stop: StoppedForSafety['stop'], host: string | null) =>
     verdictOf([holds], { cut: new StoppedForSafety('stopped', stop), starvation: host });
 
-  expect(stopped('deadline', starvation)).toMatchObject({ verdict: 'aborted', isHostStarved: true });
-  expect(stopped('deadline', null).isHostStarved).toBeUndefined();
+  for (const stop of ['deadline', 'host-starved', 'uncared'] as const) {
+    expect(stopped(stop, starvation)).toMatchObject({ verdict: 'aborted', isHostStarved: true });
+    expect(stopped(stop, null).isHostStarved).toBeUndefined();
+  }
   expect(stopped('quorum-lost', starvation).isHostStarved).toBeUndefined();
+  expect(stopped('host-reserve', starvation).isHostStarved).toBeUndefined();
 });

@@ -25,6 +25,9 @@ export interface Judgement {
   readonly accepted?: readonly (CheckResult & { readonly why: string })[];
 }
 
+/** These stop conditions watch the tool, and not the system. On a starved host their experiment is worth a repeat. */
+const STOPS_OF_A_SLOW_TOOL = new Set<StoppedForSafety['stop']>(['deadline', 'host-starved', 'uncared']);
+
 /**
  * What a run shows. The worst wins: fail, aborted, inconclusive, pass. A violation counts even where harm was not proved, and one that
  * nothing can put right even in a run that was cut short.
@@ -80,8 +83,7 @@ function verdictOf(judged: readonly Judged[], findings: Findings): Outcome {
     return open(`${messageOf(findings.lost)}; something may be left behind`, left.what);
   if (left !== undefined) return because('fail', 'something was left behind', left.what);
 
-  // A starved host also slows the verification of faults down, so the experiment is worth a repeat.
-  if (cut instanceof StoppedForSafety && cut.stop === 'deadline' && findings.starvation !== null)
+  if (cut instanceof StoppedForSafety && STOPS_OF_A_SLOW_TOOL.has(cut.stop) && findings.starvation !== null)
     return starved(because('aborted', 'stopped for safety', cut.message));
   if (cut instanceof StoppedForSafety || cut instanceof Halted)
     return because('aborted', 'stopped for safety', cut.message);
