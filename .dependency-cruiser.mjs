@@ -149,7 +149,16 @@ export const floors = {
     ['description'],
   ],
   // No kind and no oracle can ask for its source. A plan is pure, so it stands below all that starts a process or sends a request.
-  'chaos/calls': [['instruments'], ['cases'], ['findings'], ['kinds'], ['plan', 'fixes'], ['engine'], ['sources']],
+  'chaos/calls': [
+    ['instruments'],
+    ['cases'],
+    ['judge'],
+    ['findings'],
+    ['kinds'],
+    ['plan', 'fixes'],
+    ['engine'],
+    ['sources'],
+  ],
   'chaos/calls/instruments': [
     ['code', 'http', 'state', 'trace'],
     ['changes', 'effects', 'rewind'],
@@ -301,6 +310,20 @@ export default {
         pathNot: ['/runner/src/platforms/built-in\\.ts$', '/command/src/commands/job\\.ts$', ...forTests],
       },
       to: { path: '^packages/chaos/(compose|kubernetes)/' },
+    },
+    {
+      name: 'names-decide-no-level',
+      severity: 'error',
+      comment: 'a guess from a name chooses cases and words hints; the judge goes by declarations and by behaviour',
+      from: { path: '^packages/chaos/calls/src/judge/', pathNot: forTests },
+      to: { path: '/calls/src/instruments/effects/guesses\\.ts$', reachable: true },
+    },
+    {
+      name: 'only-the-judge-makes-notes',
+      severity: 'error',
+      comment: 'a kind records what has happened, and asks the judge',
+      from: { path: '^packages/chaos/calls/src/', pathNot: ['/calls/src/judge/', ...forTests] },
+      to: { path: '/calls/src/judge/notes\\.ts$' },
     },
     {
       name: 'targets-are-strangers',

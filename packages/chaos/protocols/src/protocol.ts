@@ -15,6 +15,8 @@ export interface Traits {
   readonly storesDocuments?: true;
   /** It passes messages on at least once, so only the work of their consumers shows an effect. */
   readonly isBroker?: true;
+  /** Its calls are mails, which senders deliver at least once or at best effort. */
+  readonly carriesMail?: true;
   /** Further sessions can lock its rows, and so stop a statement between two of them. */
   readonly offersRowLocks?: true;
 }

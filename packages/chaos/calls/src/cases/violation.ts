@@ -1,6 +1,6 @@
 import type { SourceFrame } from '@qflow/adapters';
 import type { NodeEvent } from '@qflow/checkers';
-import { groupsOf, type TracedCall } from '@qflow/core';
+import type { TracedCall } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
 import {
   factOf,
@@ -9,14 +9,64 @@ import {
   type LinePair,
   linesIn,
   type Mismatch,
-  mismatchOf,
+  pairsIn,
   subjectsOf,
 } from '../instruments/effects/compare.ts';
 import type { Fact } from '../instruments/effects/facts.ts';
-import { allPairsIn, type Excuse, type Graded, isQueried } from '../instruments/effects/grader.ts';
 import type { Line } from '../instruments/effects/masks.ts';
+import { isQueried } from '../instruments/effects/roles.ts';
 import { isError } from '../instruments/effects/status.ts';
 import type { Call } from '../instruments/trace/call.ts';
+
+/** The reason why a violation or a difference is a note. `judge/excuses.ts` has the rule and the words of each. */
+export type Excuse =
+  | 'row-may-exist'
+  | 'stamp'
+  | 'log'
+  | 'replaced'
+  | 'error-path'
+  | 'tries'
+  | 'refusal'
+  | 'expires'
+  | 'next-key'
+  | 'unseen-by-reads'
+  | 'other-store'
+  | 'session'
+  | 'overtaken-job'
+  | 'second-success'
+  | 'gap'
+  | 'repeated-message'
+  | 'unpaused-job'
+  | 'merge'
+  | 'later-response'
+  | 'unavailable'
+  | 'may-be-refusal'
+  | 'moved-rows'
+  | 'savepoint'
+  | 'failed-job'
+  | 'lease'
+  | 'retry-turned-away'
+  | 'lost-message'
+  | 'retry'
+  | 'several-systems'
+  | 'each-process'
+  | 'no-amount'
+  | 'mixed-read'
+  | 'unpromised'
+  | 'single-use'
+  | 'repaired'
+  | 'unrepeated'
+  | 'no-damage';
+
+/** The differences that fail, and beside them those that are notes. */
+export interface Graded extends Mismatch {
+  readonly minor: readonly { readonly pair: LinePair; readonly excuse: Excuse }[];
+}
+
+export const allPairsIn = (graded: Graded): readonly LinePair[] => [
+  ...pairsIn(graded),
+  ...graded.minor.map(({ pair }) => pair),
+];
 
 /** The difference of a case from the nearest sound outcome. */
 export interface Compared {
@@ -68,6 +118,8 @@ export type HalfDone = Compared & {
   left: readonly Line[];
   isLeftToJob: boolean;
   retry?: 'stuck-retry' | 'blocked-retry';
+  /** No transaction could have joined its steps. */
+  spansSystems?: boolean;
   /** A charge that nothing records, or with `undoneBy` a recorded one that was refunded. */
   payment?: { call: string; undoneBy?: string } | undefined;
 };
@@ -78,7 +130,8 @@ export type WrongResponse = { status: number; content?: 'lacking' | 'other' | un
 interface Evidence {
   'blocked-retry': Compared & { status: number };
   'both-accepted': BothAccepted;
-  'both-won': Compared & SecondSuccess;
+  /** `isRefusedInTurn`: one after the other, the second request changes nothing and gets another body. */
+  'both-won': Compared & SecondSuccess & { isRefusedInTurn?: boolean };
   'broken-start': FailedStart;
   crash: { exit: NodeEvent; how: string; error?: string | undefined };
   'deleted-twice': BothAccepted;
@@ -92,6 +145,8 @@ interface Evidence {
     status: number;
     isOnPurpose: boolean;
     isInBody?: boolean;
+    /** Nothing but its difference from the serial orders tells that this error inside a success is a crash. */
+    mayBeRefusal?: boolean;
     lockOrder?: 'given' | 'stored';
   };
   'event-order': Compared;
@@ -146,8 +201,10 @@ interface Evidence {
     refused?: string;
     undoneBy?: string | undefined;
   };
-  'stuck-timer': { lacking: TracedCall };
-  'torn-read': Compared;
+  /** `hasLease`: the timer has left a key that expires, or a time in the future. */
+  'stuck-timer': { lacking: TracedCall; hasLease?: boolean };
+  /** `hasWrongNumber`: a number is neither that before the write, nor that after it. */
+  'torn-read': Compared & { hasWrongNumber?: boolean };
   unrepeated: { failure: Violation; attempts: number };
   /** `source`: the table whose rows refer to the locked ones. */
   'unsorted-locks': { lock: Call; source: string };
@@ -165,6 +222,8 @@ export type Violation<Name extends RuleName = RuleName> = {
       readonly rule: Rule;
       /** The tables, the node or the request that it is about. */
       readonly subject: string;
+      /** The excuse that its record has given it. Others follow from the violation alone, so ask `excuseOf`. */
+      readonly excuse?: Excuse | undefined;
       /** It showed only after the client's retry, or in a later read. */
       readonly when?: 'retried' | 'afterwards';
       readonly effect?: Effect | undefined;
@@ -189,18 +248,6 @@ export const compared = (mismatch: Mismatch, comparedWith = 'without a fault'): 
   comparedWith,
 });
 
-export const minorViolation = (excuse: Excuse, mismatch: Mismatch, comparedWith?: string): Violation => ({
-  rule: 'minor-difference',
-  excuse,
-  ...compared(mismatch, comparedWith),
-});
-
-/** One note for each excuse. */
-export const minorIn = ({ minor }: Graded, comparedWith?: string): readonly Violation[] =>
-  groupsOf(minor, ({ excuse }) => excuse).map((group) =>
-    minorViolation(group[0].excuse, mismatchOf(group.map(({ pair }) => pair)), comparedWith),
-  );
-
 export const withEffect = (effect: Effect, violations: readonly Violation[]): readonly Violation[] =>
   violations.map((violation) => ({ ...violation, effect }));
 
@@ -214,6 +261,10 @@ export function brokenReadIn({ brokenRead, effect }: Violation): Violation['brok
   );
   return brokenRead ?? (failed && { name: failed.fact.subject, status: failed.fact.status!.code });
 }
+
+/** Whether stored data that differs makes a read fail. */
+export const breaksRead = (violation: Violation): boolean =>
+  brokenReadIn(violation) !== undefined && storedDifferences(violation).length > 0;
 
 /** Where only reads differ without an excuse: the excused rows that they have queried. Those reads are right, and the rows are not. */
 export function shownByReads(violation: Violation): readonly LinePair[] {

@@ -4,10 +4,11 @@ import { damageOf } from '../findings/damage.ts';
 import { occurrenceOf } from '../findings/findings.ts';
 import { idOf } from '../findings/identity.ts';
 import type { Occurrence } from '../findings/occurrence.ts';
-import { isFailure } from '../findings/policy.ts';
 import { type Instruments, logDelayMsOf } from '../instruments/harness/instruments.ts';
 import type { Sampler } from '../instruments/harness/sampler.ts';
 import { WAITS } from '../instruments/trace/waits.ts';
+import { followedUp } from '../judge/judge.ts';
+import { isFailure } from '../judge/levels.ts';
 import type { Verifier } from '../kinds/attempts/verifier.ts';
 
 export type Timed = Attempt & { readonly time: number; readonly durationMs: number };
@@ -101,6 +102,6 @@ async function repeated(context: Given, one: Opened, first: Timed): Promise<Time
   const violation = failureIn(failed)!;
   return {
     ...failed,
-    violations: [{ rule: 'unrepeated', subject: violation.subject, failure: violation, attempts: attempts.length }],
+    violations: [followedUp(violation, { end: 'unrepeated', attempts: attempts.length })],
   };
 }

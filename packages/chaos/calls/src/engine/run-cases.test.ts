@@ -10,10 +10,10 @@ import type { Sampling } from '../instruments/harness/sampler.ts';
 import { Waits } from '../instruments/trace/waits.ts';
 import { budgets } from '../kinds/attempts/budget.ts';
 import type { Candidate } from '../kinds/kind.ts';
+import type { Offer } from '../plan/planner.ts';
 import { Planner } from '../plan/planner.ts';
 import { added } from '../testing/shorthand.ts';
 import { CaseRunner } from './run-cases.ts';
-import type { Offer } from './source.ts';
 
 /** Each script gives the attempts of one case: `x` fails, `.` holds, and any other misses its call. */
 async function historyOf(

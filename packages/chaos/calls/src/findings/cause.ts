@@ -1,8 +1,8 @@
 import { type CodePlace, type Consequence, type Damage, levelOf } from '@qflow/core';
 import { digestOf } from '../cases/case-id.ts';
 import { isAmong } from '../instruments/trace/call.ts';
+import { noiseOf } from '../judge/signs/noise.ts';
 import type { Occurrence } from './occurrence.ts';
-import { noiseOf } from './policy.ts';
 import { ruleOf } from './rules/catalogue.ts';
 
 /**

@@ -1,13 +1,13 @@
 import { type Damage, joinedDamage } from '@qflow/core';
-import { brokenReadIn, shownByReads } from '../cases/violation.ts';
+import { allPairsIn, brokenReadIn, shownByReads } from '../cases/violation.ts';
 import { factOf, isStored, type LinePair, linesIn, pairsIn, pathsIn } from '../instruments/effects/compare.ts';
 import { hasTime } from '../instruments/effects/generated.ts';
-import { allPairsIn } from '../instruments/effects/grader.ts';
 import { columnName } from '../instruments/effects/names.ts';
 import { isSent } from '../instruments/effects/roles.ts';
+import { isFailure, onlyWarns } from '../judge/levels.ts';
+import { isOfData } from '../judge/signs/noise.ts';
 import { isRace, type Occurrence } from './occurrence.ts';
 import { atEach, type Piece, pieceOf, wordsOf } from './pieces.ts';
-import { isFailure, onlyWarns } from './policy.ts';
 import { ruleOf } from './rules/catalogue.ts';
 import { statesIn } from './traits.ts';
 import { isDoubled, isOrphaned, lastWriter } from './wrong-rows.ts';
@@ -25,8 +25,8 @@ export function damageOf(occurrence: Occurrence): readonly Damage[] {
   const breaksRead = violation.effect !== undefined && stored.length > 0 && brokenReadIn(violation) !== undefined;
   const rule = ruleOf(violation);
   const isToldByData = breaksRead
-    ? violation.rule === 'no-recovery' || rule.isOfData
-    : rule.isOfData && stored.some(({ incidental }) => !incidental);
+    ? violation.rule === 'no-recovery' || isOfData(violation)
+    : isOfData(violation) && stored.some(({ incidental }) => !incidental);
   const pieces = [
     ...stored,
     ...('lost' in violation ? violation.lost : []).flatMap(({ store, subject }) =>
@@ -73,7 +73,7 @@ const isLastingWarning = ({ violation }: Occurrence): boolean =>
 function storedPieces(occurrence: Occurrence): readonly Piece[] {
   const { violation } = occurrence;
   const { rule, effect, mismatch = effect?.differences } = violation;
-  if (mismatch === undefined || (effect === undefined && !ruleOf(violation).isOfData && rule !== 'overlapping-jobs'))
+  if (mismatch === undefined || (effect === undefined && !isOfData(violation) && rule !== 'overlapping-jobs'))
     return [];
   const left = effect?.left === undefined ? [] : allPairsIn(effect.left).filter(isStored);
   if (effect?.left !== undefined && left.length === 0) return [];
@@ -116,7 +116,7 @@ function storedPieces(occurrence: Occurrence): readonly Piece[] {
       ...(column !== '' && { columns: [column] }),
       ...((!decides || (isTime && hasMoreThanTimes)) && { incidental: true }),
       // A request that lacks only its last line of a log has written all its data. That covers no half of it.
-      ...(!decides && kind === 'partial write' && onlyWarns(rule) && { warning: true }),
+      ...(!decides && kind === 'partial write' && onlyWarns(violation) && { warning: true }),
     };
     // The request that writes last has gone by an old read. Its partner may be sound.
     const endpoint =

@@ -1,11 +1,13 @@
 import type { CodePlace } from '@qflow/core';
-import { brokenReadIn, storedDifferences, type Violation } from '../cases/violation.ts';
+import { breaksRead, brokenReadIn, storedDifferences, type Violation } from '../cases/violation.ts';
 import { mismatchOf, pairsIn, subjectsOf } from '../instruments/effects/compare.ts';
 import { listsLog, noiseIn } from '../instruments/effects/noise.ts';
+import { excuseOf, reasonOf } from '../judge/excuses.ts';
+import { consequenceOf, isFailure } from '../judge/levels.ts';
+import { noiseOf } from '../judge/signs/noise.ts';
 import { adviceToIgnore, listOf, quoted } from './ignoring.ts';
 import { isRace, type Occurrence } from './occurrence.ts';
 import { phrasesOf } from './phrases.ts';
-import { breaksRead, isFailure, noiseOf } from './policy.ts';
 import { ruleOf } from './rules/catalogue.ts';
 import type { Diagnosis } from './rules/rule.ts';
 import { sentenceOf } from './wording.ts';
@@ -28,9 +30,9 @@ export function withoutNoise(occurrence: Occurrence): Occurrence {
  * @param uncaught the class of an error that the application has logged with its stack
  * @param places those of its decisive calls, once they are known
  */
-export function diagnose(whole: Occurrence, uncaught?: string, places: readonly CodePlace[] = []): Diagnosis {
+export function diagnose(whole: Occurrence, uncaught?: string, places: readonly CodePlace[] = []) {
   const { change } = whole.violation;
-  const diagnosis = diagnoseDamage(whole, uncaught, places);
+  const diagnosis = { ...diagnoseDamage(whole, uncaught, places), consequence: consequenceOf(whole.violation) };
   return change === undefined ? diagnosis : { ...diagnosis, title: `${diagnosis.title} (${change})` };
 }
 
@@ -41,29 +43,30 @@ function diagnoseDamage(whole: Occurrence, uncaught: string | undefined, places:
   const phrases = phrasesOf(occurrence, places);
   const { sentence, ...ofCommand } = wordsOfCommand(occurrence) ?? {};
   const usual = {
-    consequence: rule.consequence,
     title: rule.title(phrases),
     cure: (occurrence.requests?.[0]?.lacksResponse && rule.cureOfCall) || rule.cure,
     ...rule.diagnose?.(occurrence, phrases, uncaught),
     ...ofCommand,
   };
-  return isFailure(whole.violation)
-    ? { ...usual, ...ofBrokenRead(occurrence, usual) }
-    : { ...usual, consequence: 'minor' };
+  return isFailure(whole.violation) ? { ...usual, ...ofBrokenRead(occurrence, usual) } : usual;
 }
 
 export const summaryOf = (occurrence: Occurrence): string =>
   wordsOfCommand(occurrence)?.sentence ?? sentenceOf(withoutNoise(occurrence).violation);
 
 /** For a note, its reason. For a failure that may be none, the line that would excuse it. */
-export function excuseOf(occurrence: Occurrence): string | undefined {
+export function hintOf(occurrence: Occurrence): string | undefined {
   const { violation } = occurrence;
-  if (violation.withoutRowOf !== undefined)
+  const excuse = excuseOf(violation);
+  if (excuse === 'row-may-exist')
     return `Only a note, since that row of ${violation.withoutRowOf} may always exist. To fail on it, add a test without the row.`;
-  if (noiseOf(violation) !== undefined && violation.mismatch !== undefined)
-    return `Only a note, since the other data is right. To fail on it, add under "target": compare: ${listOf(noiseAmongRows(violation))}`;
-  const ofRule = ruleOf(violation).excuse?.(violation);
-  if (!isFailure(violation)) return ofRule;
+  if (excuse !== undefined) {
+    const { because, yieldsToCompare } = reasonOf(excuse);
+    const rows = excuse === 'stamp' || excuse === 'log' ? noiseAmongRows(violation) : violation.mismatch;
+    const advice = yieldsToCompare && rows ? ` To fail on it, add under "target": compare: ${listOf(rows)}` : '';
+    return `Only a note, since ${because}.${advice}`;
+  }
+  const ofRule = ruleOf(violation).hint?.(violation);
   if (violation.needsTwoProcesses) return adviceOnGuesses(occurrence) ?? TWO_PROCESSES;
   return adviceOnGuesses(occurrence) ?? ofRule ?? adviceToIgnore(withoutNoise(occurrence));
 }
@@ -93,22 +96,19 @@ function ofNoise(occurrence: Occurrence): Diagnosis {
       occurrence.violation.rule === 'both-accepted'
         ? `${both} succeed, and the data is right`
         : `${occasion} leaves other entries in the change log ${subjectsOf(noiseAmongRows(occurrence.violation))}`,
-    consequence: 'minor',
     cure: `If this log has to be exact, ${isRace(occurrence) ? 'let only one request at a time make the change and its entry' : 'write it in the transaction of the change'}.`,
   };
 }
 
-function ofBrokenRead(occurrence: Occurrence, { title, consequence }: Diagnosis): Partial<Diagnosis> {
+function ofBrokenRead(occurrence: Occurrence, { title }: Diagnosis): Partial<Diagnosis> {
   const { violation } = occurrence;
   const read = brokenReadIn(violation);
   const rows = storedDifferences(violation);
   if (!breaksRead(violation) || violation.rule === 'no-recovery') return {};
-  // A double payment stays wrong data.
   if (violation.rule !== 'half-done' && !violation.isRaisedByRead)
-    return { title: `${title}, which breaks ${read!.name}`, consequence: consequence === 'data' ? 'data' : 'crash' };
+    return { title: `${title}, which breaks ${read!.name}` };
   const how = { race: '', success: 'reports success, and ', failure: 'fails halfway, and ' }[violation.effect!.after];
   return {
     title: `${phrasesOf(occurrence).race} ${how}leaves data in ${subjectsOf(mismatchOf(rows))} that breaks ${read!.name}`,
-    consequence: 'crash',
   };
 }

@@ -75,14 +75,14 @@ test('two debits from one old balance are no right data, although they leave the
   expect(lackingDamage(damageIn(debited), damageIn(marked))).toMatchObject([{ kind: 'lost write', table: 'cards' }]);
 });
 
-test('known lines of a log that a failed request leaves or lacks do not cover half of its data', async () => {
+test('known copies in a cache that a failed request leaves or lacks do not cover half of its data', async () => {
   const logged =
     (work: Handler): Handler =>
     (request) =>
       request.db
-        .insert('audit_log')
+        .set(`begun:${request.id}`, 'yes')
         .then(() => work(request))
-        .then(() => request.db.insert('activity_log'));
+        .then(() => request.db.set(`done:${request.id}`, 'yes'));
   const known = await findingsOf(
     'calls',
     logged((request) => request.db.transaction(() => torn(request))),

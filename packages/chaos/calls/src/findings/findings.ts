@@ -6,22 +6,22 @@ import { causeOf, type Violation } from '../cases/violation.ts';
 import { type Entry, isRecordedWrite } from '../instruments/harness/entry.ts';
 import { type Instruments, logDelayMsOf } from '../instruments/harness/instruments.ts';
 import type { Call } from '../instruments/trace/call.ts';
+import { isFailure, isFinding } from '../judge/levels.ts';
 import { groupOf } from './cause.ts';
 import type { RecordedFinding } from './checks.ts';
 import { damageOf } from './damage.ts';
 import { decisiveCalls } from './decisive-calls.ts';
-import { diagnose, excuseOf, summaryOf, withoutNoise } from './diagnosis.ts';
+import { diagnose, hintOf, summaryOf, withoutNoise } from './diagnosis.ts';
 import { idOf } from './identity.ts';
 import { type Located, Locator, type Site } from './locator.ts';
 import { isRace, type Occurrence, pairingOf } from './occurrence.ts';
-import { isFailure, isFinding } from './policy.ts';
 import { ruleOf } from './rules/catalogue.ts';
 import { differencesIn } from './wording.ts';
 
 // A finding is one cause, however many cases show it.
 //
 // Three holds of `POST /spend` each lose an update of `cards.balance`. Each gives an occurrence: a violation with its case and its steps.
-// The rule of that violation, in `rules/`, names the traits that make its id, so all three become one finding. `policy.ts` decides whether
+// The rule of that violation, in `rules/`, names the traits that make its id, so all three become one finding. The judge has decided whether
 // it fails the run, `damage.ts` describes it for the baseline file, and `locator.ts` finds its source line.
 
 type Context = Pick<Instruments, 'run' | 'application' | 'log' | 'waits' | 'sandbox'>;
@@ -212,7 +212,7 @@ export class Findings {
     const { violation } = occurrence;
     const { deployment } = this.#context.run;
     const shown = violation.rule === 'unrepeated' ? violation.failure : violation;
-    const excuse = excuseOf(occurrence);
+    const excuse = hintOf(occurrence);
     const told = withoutNoise(occurrence);
     const meaning = { ...diagnose(occurrence), ...forGate(occurrence) };
     const group = groupOf(occurrence, meaning);

@@ -1,6 +1,6 @@
 import { traitsOf } from '@qflow/protocols';
+import { allPairsIn } from '../cases/violation.ts';
 import { linesIn, storedIn } from '../instruments/effects/compare.ts';
-import { allPairsIn } from '../instruments/effects/grader.ts';
 import { isSent } from '../instruments/effects/roles.ts';
 import type { Call } from '../instruments/trace/call.ts';
 import type { Occurrence } from './occurrence.ts';

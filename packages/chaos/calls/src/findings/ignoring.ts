@@ -1,4 +1,4 @@
-import { brokenReadIn } from '../cases/violation.ts';
+import { allPairsIn, brokenReadIn } from '../cases/violation.ts';
 import {
   factOf,
   isRead,
@@ -7,33 +7,21 @@ import {
   lineOf,
   linesIn,
   type Mismatch,
+  mismatchOf,
   pairsIn,
   pathsIn,
 } from '../instruments/effects/compare.ts';
 import { isIdColumn, STATUS, STEP } from '../instruments/effects/facts.ts';
 import { hasTime } from '../instruments/effects/generated.ts';
-import { allPairsIn, type Excuse } from '../instruments/effects/grader.ts';
+import { isNamedAmount, isNamedMessage, isNamedNote } from '../instruments/effects/guesses.ts';
 import type { Line } from '../instruments/effects/masks.ts';
-import { isNamedAmount, isNamedNote, spellingOf, tableOf } from '../instruments/effects/names.ts';
+import { spellingOf, tableOf } from '../instruments/effects/names.ts';
 import { isSent, isWrittenBy } from '../instruments/effects/roles.ts';
 import { isAmong } from '../instruments/trace/call.ts';
 import { isRace, type Occurrence } from './occurrence.ts';
+import { looksIncidental } from './wrong-rows.ts';
 
 // The lines of the configuration that move a difference between failure and note.
-
-const excuses: Readonly<Record<Excuse, string>> = {
-  refusal: 'it counts or logs attempts, also those that are refused',
-  retry: 'a retry gives exactly the sound state',
-  'unseen-by-reads': 'the reads query this data, and show no difference',
-  'each-process': 'each new process makes this call again',
-  gap: 'the failed request left nothing, and its retry only got other numbers',
-  savepoint: 'the code rolls this write back to a savepoint, and commits the rest',
-  expires: 'the key expires, and no read shows a difference',
-  'other-store': 'no transaction spans both stores, and no read shows a difference',
-  'error-path': 'only an error path writes this, and no read shows a difference',
-  replaced: 'the tests replace its receiver, so its consequence is not known',
-  name: 'the name suggests a log, a message or a count of attempts',
-};
 
 export const quoted = (name: string): string => (/^\w[\w./ -]*$/.test(name) ? name : `'${name.replaceAll("'", "''")}'`);
 
@@ -52,15 +40,16 @@ export function listOf(mismatch: Mismatch): string {
   return `[${widest.map(quoted).join(', ')}]`;
 }
 
-export const adviceToCompare = (excuse: Excuse, mismatch: Mismatch): string =>
-  `Only a note, since ${excuses[excuse]}. To fail on it, add under "target": compare: ${listOf(mismatch)}`;
-
-/** For a failure that no read shows, and that the calls cannot tell from a log, a lease or a refund. */
+/** For a failure that no read shows, and that the calls cannot tell from a log, a lease, a quote or a message. */
 export function adviceToIgnore(occurrence: Occurrence): string | undefined {
   const { violation, subject } = occurrence;
   const { mismatch } = violation;
   if (mismatch === undefined || violation.rule === 'both-accepted' || brokenReadIn(violation)) return undefined;
-  if (violation.rule === 'half-done' && violation.payment) return undefined;
+  if (violation.rule === 'half-done' && violation.payment)
+    return `If this call moves no money, as with a quote, add under "target": ignore: [${quoted(violation.payment.call)}]`;
+  const differing = pairsIn(mismatch).map(factOf);
+  if (differing.length > 0 && differing.every((fact) => isSent(fact) && isNamedMessage(fact)))
+    return `If this call only sends a message, add under "target": messages: ${listOf(mismatch)}`;
   const unsent = subject?.allReads?.flatMap(({ touches = [] }) => touches) ?? [];
   const mayShow = (line: Line): boolean => isRead(line) || isAmong(line.fact.subject, unsent);
   const ways = violation.rule === 'half-done' ? [mismatch, { missing: [], extra: violation.left }] : [mismatch];
@@ -76,7 +65,19 @@ export function adviceToIgnore(occurrence: Occurrence): string | undefined {
     advice('this call changes nothing that matters, as a search does', (pairs) => pairs.map(factOf).every(isSent)) ??
     // The work that waits for a lease is missing too.
     advice('this is a lease that expires', (pairs) => mayBeLeased && !pairs.some(hasWrongNumber)) ??
-    advice('this is only a log', (pairs) => pairs.every((pair) => mayBeLog(pair, occurrence)))
+    advice('this is only a log', (pairs) => pairs.every((pair) => mayBeLog(pair, occurrence))) ??
+    adviceOnNames(ways)
+  );
+}
+
+/** A name excuses nothing, so the user has to. */
+function adviceOnNames(ways: readonly Mismatch[]): string | undefined {
+  const named = ways
+    .map((one) => pairsIn(one).filter(isStored))
+    .find((pairs) => pairs.length > 0 && pairs.every(looksIncidental));
+  return (
+    named &&
+    `If this is only a log, a session or a count of attempts, add under "target": ignore: ${listOf(mismatchOf(named))}`
   );
 }
 

@@ -1,9 +1,10 @@
 import type { CallStep } from '../cases/steps.ts';
-import { factOf, type LinePair, pairsIn, pathsThatDiffer } from '../instruments/effects/compare.ts';
+import { factOf, isStored, type LinePair, pairsIn, pathsIn, pathsThatDiffer } from '../instruments/effects/compare.ts';
 import { STEP } from '../instruments/effects/facts.ts';
 import { labelsIn } from '../instruments/effects/fields.ts';
+import { isNamedNote, isNamedRecord } from '../instruments/effects/guesses.ts';
 import { type Call, isAmong } from '../instruments/trace/call.ts';
-import { failedCallIn, faultedLane, type Occurrence, requestIn } from './occurrence.ts';
+import { failedCallIn, faultedLane, isRace, type Occurrence, requestIn } from './occurrence.ts';
 
 /** One way in which stored data differs from the sound outcome, without any value. Ids and titles are made of these. */
 export interface WrongRows {
@@ -14,11 +15,28 @@ export interface WrongRows {
   readonly columns: readonly string[];
 }
 
-export function wrongRowsIn({ violation: { mismatch } }: Occurrence): readonly WrongRows[] {
-  const all = (mismatch === undefined ? [] : pairsIn(mismatch)).flatMap((pair): WrongRows[] => {
-    const { kind, subject: table, store } = factOf(pair);
+/** Whether the name of its table or its columns suggests a log, a session or a note about tries. Its level does not depend on that. */
+export function looksIncidental(pair: LinePair): boolean {
+  const fact = factOf(pair);
+  const isOfColumns = fact.kind === 'changed' || fact.kind === 'shared' || !pair.includes(undefined);
+  return isNamedRecord(fact) || (isOfColumns && pathsIn(pair).every(isNamedNote));
+}
+
+/** Beside other data, a log or a session names no cause. One whose number has moved may be data after all. */
+function tellingPairsIn({ violation: { mismatch }, ...occurrence }: Occurrence): readonly LinePair[] {
+  const stored = mismatch === undefined ? [] : pairsIn(mismatch).filter(isStored);
+  const hasStep = (pair: LinePair) =>
+    pair.some((line) => pathsIn(pair).some((path) => line?.fields.get(path)?.startsWith(STEP)));
+  const mayBeData = (pair: LinePair): boolean =>
+    hasStep(pair) && (isRace(occurrence) || !pathsIn(pair).every(isNamedNote));
+  const telling = stored.filter((pair) => !looksIncidental(pair) || mayBeData(pair));
+  return telling.length > 0 ? telling : stored;
+}
+
+export function wrongRowsIn(occurrence: Occurrence): readonly WrongRows[] {
+  const all = tellingPairsIn(occurrence).flatMap((pair): WrongRows[] => {
+    const { kind, subject: table } = factOf(pair);
     const [expected, found] = pair;
-    if (store === undefined) return [];
     if (kind === 'changed') return [{ kind, table, columns: columnsOf(pair) }];
     if (kind === 'shared' || (expected && found)) return [{ kind: 'wrong', table, columns: [] }];
     return [{ kind: (kind === 'added') === (found !== undefined) ? 'extra' : 'missing', table, columns: [] }];

@@ -2,9 +2,9 @@ import type { Rerun } from '../cases/case.ts';
 import { hasCall } from '../cases/steps.ts';
 import { idOf } from '../findings/identity.ts';
 import type { Occurrence } from '../findings/occurrence.ts';
-import { isFailure } from '../findings/policy.ts';
 import { wrongRowsIn } from '../findings/wrong-rows.ts';
 import { type Call, isAmong, isSame } from '../instruments/trace/call.ts';
+import { isFailure } from '../judge/levels.ts';
 
 const MOST_TRIES = 8;
 

@@ -3,9 +3,9 @@ import type { Attempt, Rerun, RerunOptions } from '../cases/case.ts';
 import { EditRefused } from '../cases/data.ts';
 import type { Violation } from '../cases/violation.ts';
 import type { Occurrence } from '../findings/occurrence.ts';
-import { isFailure } from '../findings/policy.ts';
 import type { Instruments } from '../instruments/harness/instruments.ts';
 import { type Call, countOf, isAmong, isSame } from '../instruments/trace/call.ts';
+import { isFailure } from '../judge/levels.ts';
 import { type Candidate, type Change, repairOf } from './candidate.ts';
 import { isStoppedAsSecond } from './stale-read.ts';
 

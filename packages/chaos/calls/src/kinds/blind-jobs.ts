@@ -2,8 +2,6 @@ import { traitsOf } from '@qflow/protocols';
 import type { Attempt } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import type { FollowUp } from '../cases/subject.ts';
-import { compared, type Violation } from '../cases/violation.ts';
-import { linesIn } from '../instruments/effects/compare.ts';
 import { LETTERS } from '../instruments/harness/execution.ts';
 import { isJob } from '../instruments/harness/profile.ts';
 import { callsOf, entryIn, type Reference } from '../instruments/harness/sampler.ts';
@@ -11,10 +9,10 @@ import { sendIntoTrap } from '../instruments/harness/trapped.ts';
 import { brief, type Call } from '../instruments/trace/call.ts';
 import { WAITS } from '../instruments/trace/waits.ts';
 import type { Context } from './attempts/context.ts';
+import { judged } from './attempts/judged.ts';
 import { caseRequest } from './attempts/request.ts';
 import type { AtCall, Kind } from './kind.ts';
 import { writtenBy } from './races/holds.ts';
-import { overwrittenIn } from './races/mid-job.ts';
 import { Script } from './races/script.ts';
 
 /** @property serial the runs in which the second request follows the job @property point the job's last write to a table of that request */
@@ -91,12 +89,14 @@ async function overtake(context: Context, { pair, serial, jobAlone, point }: Ove
   await execution.rest();
   const steps = await script.response(1, reply).calls(0).steps;
 
-  async function look(): Promise<readonly Violation[]> {
-    const ends = { race: await stored(), serial: sampler.effectOf(serial), jobAlone: sampler.effectOf(jobAlone) };
-    const grader = sampler.graderFor({ after: 'race', outcomes: [ends.serial], others: ends.jobAlone });
-    const lost = overwrittenIn(grader.grade(ends.serial, ends.race), midJob, ends);
-    return linesIn(lost).length === 0 ? [] : [{ rule: 'no-serial-order', ...compared(lost, 'A, then B') }];
-  }
+  const look = async () =>
+    judged(context, {
+      of: 'overtaken-job',
+      found: await stored(),
+      expected: sampler.effectOf(serial),
+      jobAlone: sampler.effectOf(jobAlone),
+      midJob,
+    });
   return {
     event: `the job of A (${pair.names[0]}) was held before "${brief(point)}" while B (${pair.names[1]}) ran`,
     violations: reply.outcome === 'accepted' ? await verifier.untilRight(look) : [],

@@ -7,6 +7,7 @@ import { alone, type Entry, exchangeOf, NotServed } from '../instruments/harness
 import { entryIn } from '../instruments/harness/sampler.ts';
 import { brief, type Call } from '../instruments/trace/call.ts';
 import { WAITS } from '../instruments/trace/waits.ts';
+import { judgeSymptoms } from '../judge/judge.ts';
 import type { Context } from './attempts/context.ts';
 import { caseRequest, requestOf } from './attempts/request.ts';
 import { type PoolUse, poolUseIn } from './bursts/pool.ts';
@@ -110,7 +111,9 @@ export function attemptOfBurst(sent: Burst, use: PoolUse, isDeadlock: boolean): 
   const end = isDeadlock ? 'then deadlocked the pool' : 'released';
   return {
     event: `${sent.replies.length} requests came at once, of which ${size} were held at "${brief(point)}" and ${end}`,
-    violations: isDeadlock ? [{ rule: 'pool-deadlock', subject: point.dependency, waiting: size, second }] : [],
+    violations: judgeSymptoms(
+      isDeadlock && { rule: 'pool-deadlock', subject: point.dependency, waiting: size, second },
+    ),
     lanes: ['each request of the burst'],
     steps: stepsOf(sent, use, isDeadlock),
   };
@@ -138,7 +141,12 @@ async function judgeService(
     return [];
   }
   learnt.waitedOut.add(wait);
-  return [{ rule: 'no-recovery', subject: 'a plain request', sender: 'plain', exchange: exchangeOf(reply) }];
+  return judgeSymptoms({
+    rule: 'no-recovery',
+    subject: 'a plain request',
+    sender: 'plain',
+    exchange: exchangeOf(reply),
+  });
 }
 
 function stepsOf(

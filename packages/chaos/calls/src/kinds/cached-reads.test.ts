@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import { Masks } from '../instruments/effects/masks.ts';
 import type { Call } from '../instruments/trace/call.ts';
+import { judge } from '../judge/judge.ts';
 import { calls, read } from '../testing/shorthand.ts';
-import { commitsAround, isStale } from './cached-reads.ts';
+import { commitsAround } from './cached-reads.ts';
 
 /** A name with a colon is a key of Redis. */
 const withRedis = (...shapes: readonly string[]) =>
@@ -23,6 +24,8 @@ test.each([
 
 const lineOf = (body: object, status?: number) => new Masks().linesOf([read(body, status)])[0];
 const sound = { before: lineOf({ seats: 0 }), after: lineOf({ seats: 1 }), afterWriteAlone: lineOf({ seats: 1 }) };
+const isStale = (found: typeof sound.before, reads: typeof sound): boolean =>
+  judge({ of: 'cached-read', found, ...reads }).length > 0;
 
 test.each([
   ['the old value', true, lineOf({ seats: 0 })],

@@ -1,16 +1,13 @@
 import type { Attempt, Quota } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import type { CachedRead } from '../cases/subject.ts';
-import { compared } from '../cases/violation.ts';
-import { compare, pathsThatDiffer } from '../instruments/effects/compare.ts';
 import { type Fact, factOfRead } from '../instruments/effects/facts.ts';
-import type { Line } from '../instruments/effects/masks.ts';
-import { isError } from '../instruments/effects/status.ts';
 import type { Scenario } from '../instruments/harness/entry.ts';
 import type { Execution } from '../instruments/harness/execution.ts';
 import { callsOf, entryIn } from '../instruments/harness/sampler.ts';
 import { isCommit, keysChangedBy } from '../instruments/trace/caches.ts';
 import { brief, type Call } from '../instruments/trace/call.ts';
+import { judge } from '../judge/judge.ts';
 import type { Context } from './attempts/context.ts';
 import { caseRequest, requestOf } from './attempts/request.ts';
 import type { AtCall, Kind } from './kind.ts';
@@ -97,15 +94,6 @@ async function sampleOf({ sampler }: Context, scenario: Scenario): Promise<Sound
   return { before, after, afterWriteAlone: await readIn(writeFirst) };
 }
 
-/** Whether a field has its value of before the write, which no order without a race leaves there. */
-export function isStale(found: Line | undefined, { before, after, afterWriteAlone }: Sound<Line | undefined>): boolean {
-  if ([found, before, after, afterWriteAlone].some((line) => line === undefined || isError(line.fact.status)))
-    return false;
-  const changed = pathsThatDiffer(before, found);
-  const wrong = pathsThatDiffer(afterWriteAlone, found);
-  return pathsThatDiffer(after, found).some((path) => wrong.includes(path) && !changed.includes(path));
-}
-
 interface Planned {
   readonly commit: Call;
   readonly eviction: Call | undefined;
@@ -126,14 +114,15 @@ async function readBeforeCommit(context: Context, scenario: Scenario, planned: P
   const looks = [factOfRead(later.entry.name, later, execution.words)];
   const violations = await verifier.untilRight(async () => {
     const found = looks.pop() ?? (await readIn(execution));
-    const lines = {
+    if (execution.replyTo(0).outcome !== 'accepted') return [];
+    return judge({
+      of: 'cached-read',
+      found: lineOf(found),
       before: lineOf(sound.before),
       after: lineOf(sound.after),
       afterWriteAlone: lineOf(sound.afterWriteAlone),
-    };
-    if (execution.replyTo(0).outcome !== 'accepted' || !isStale(lineOf(found), lines)) return [];
-    const mismatch = compare(sampler.linesOf([sound.after]), sampler.linesOf([found]));
-    return [{ rule: 'stale-read', after: 'race', eviction, ...compared(mismatch, 'after the write') }];
+      eviction,
+    });
   });
   return {
     event: `${writer} was held before "${brief(commit)}" while ${reader} ran`,

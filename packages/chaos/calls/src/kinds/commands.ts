@@ -1,3 +1,4 @@
+import type { Order } from '../judge/record.ts';
 import { requestOf } from './attempts/request.ts';
 import { callFaults, type FaultKind } from './call-faults.ts';
 import { faultCommand } from './faults/command.ts';
@@ -7,7 +8,6 @@ import { invariant } from './invariant.ts';
 import { kills } from './kills.ts';
 import type { Kind } from './kind.ts';
 import { pairRaces } from './pair-races.ts';
-import type { Order } from './races/endings.ts';
 import type { Orders } from './races/orders.ts';
 import { secondRun } from './second-run.ts';
 

@@ -1,14 +1,13 @@
 import type { SourceFrame } from '@qflow/adapters';
 import type { Attempt } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
-import { compared, minorIn, type Violation, withEffect } from '../cases/violation.ts';
-import { linesIn } from '../instruments/effects/compare.ts';
 import type { TracedEvent } from '../instruments/harness/entry.ts';
 import type { Execution } from '../instruments/harness/execution.ts';
 import { callsOf, entryIn, firstSampleOf, type Reference, replyIn, traceIn } from '../instruments/harness/sampler.ts';
 import { isCommit } from '../instruments/trace/caches.ts';
 import { brief, type Call, isAmong, isOneOf } from '../instruments/trace/call.ts';
 import type { Context } from './attempts/context.ts';
+import { judged } from './attempts/judged.ts';
 import { requestOf } from './attempts/request.ts';
 import type { AtCall, Kind } from './kind.ts';
 import { runBeforeCommit } from './races/before-commit.ts';
@@ -111,17 +110,12 @@ async function runEarly(context: Context, job: EarlyJob): Promise<Attempt | null
     event: `${name} was held before "${brief(job.commit)}" while its job ${job.name} ran`,
     steps: await script.steps,
     lanes: [`A: ${name}`, `B: ${early.entry.name}`],
-    violations: await verifier.untilRight(() => judge(context, execution, job)),
+    violations: await verifier.untilRight(() => look(context, execution, job)),
   };
 }
 
-async function judge({ sampler }: Context, execution: Execution, job: EarlyJob): Promise<readonly Violation[]> {
-  const expected = sampler.effectOf(job.late);
+async function look({ sampler }: Context, execution: Execution, { name, frames, late }: EarlyJob) {
   const found = sampler.linesOf(await execution.observe());
-  const differences = sampler.graderFor({ after: 'race', outcomes: [expected] }).grade(expected, found);
-  const comparedWith = 'after the commit';
   const { raised } = execution.replyTo(1);
-  if (raised === undefined && linesIn(differences).length === 0)
-    return withEffect({ after: 'race', differences }, minorIn(differences, comparedWith));
-  return [{ rule: 'early-job', ...compared(differences, comparedWith), subject: job.name, raised, frames: job.frames }];
+  return judged({ sampler }, { of: 'early-job', expected: sampler.effectOf(late), found, name, frames, raised });
 }

@@ -1,10 +1,7 @@
 import { type CaseSpec, priorityOf } from '../cases/case.ts';
-import type { Violation } from '../cases/violation.ts';
-import { storedIn } from '../instruments/effects/compare.ts';
-import type { Line } from '../instruments/effects/masks.ts';
-import { isWrittenBy } from '../instruments/effects/roles.ts';
 import { callsOf, entryIn } from '../instruments/harness/sampler.ts';
 import { isOneOf } from '../instruments/trace/call.ts';
+import { judge } from '../judge/judge.ts';
 import { callFaults } from './call-faults.ts';
 import { kills } from './kills.ts';
 import { type Candidate, casesOf, type Kind, outlineOf } from './kind.ts';
@@ -49,14 +46,6 @@ export const firstUseFaults: Kind<CaseSpec & { readonly part: number }, { parts:
     }),
   caseOf({ part }, _, { parts }) {
     const { open, use } = parts[part]!;
-    // A finished set-up may stay although its request has failed.
-    const isSetUp = (lines: readonly Line[]): boolean =>
-      storedIn(lines).every(({ fact }) => use.setUp.some((call) => isWrittenBy(fact, call)));
-    const isHarmless = (violation: Violation): boolean =>
-      (violation.rule === 'half-done-across-systems' && isSetUp(violation.left)) ||
-      (violation.rule === 'minor-difference' &&
-        violation.mismatch.missing.length === 0 &&
-        isSetUp(violation.mismatch.extra));
-    return caseOfFirstUse(open(), (violation) => (isHarmless(violation) ? [] : [violation]));
+    return caseOfFirstUse(open(), (violation) => judge({ of: 'first-use', violation, setUp: use.setUp }));
   },
 };

@@ -1,11 +1,9 @@
-import { type Attempt, priorityOf } from '../cases/case.ts';
+import { priorityOf } from '../cases/case.ts';
 import type { Pair } from '../cases/subject.ts';
-import type { Violation } from '../cases/violation.ts';
 import { nameOfFact } from '../instruments/effects/facts.ts';
-import type { Line } from '../instruments/effects/masks.ts';
-import { isSent } from '../instruments/effects/roles.ts';
 import { entryIn } from '../instruments/harness/sampler.ts';
-import { type Call, isOneOf } from '../instruments/trace/call.ts';
+import { isOneOf } from '../instruments/trace/call.ts';
+import { judged } from './attempts/judged.ts';
 import type { Kind } from './kind.ts';
 import { type RaceSpec, specsOfPairs } from './pair-races.ts';
 import { learnOrders, type Orders } from './races/orders.ts';
@@ -50,24 +48,10 @@ export const firstUseRaces: Kind<RaceSpec, { uses: readonly FirstUse[]; orders: 
     const race = raceOf(use.context, orders[spec.pair]!, spec);
     // A set-up that ran twice may leave its damage in memory, where only the next request meets it.
     const attempt = use.context.verifier.checked(race.attempt, true);
-    return caseOfFirstUse({ ...race, attempt }, (violation, found) => [revised(use, violation, found)]);
+    return caseOfFirstUse({ ...race, attempt }, (violation, { steps }) => {
+      const failed = steps.flatMap(({ call }) => (call?.outcome === 'error' ? call : []));
+      const race = { failed, ofEachProcess: use.ofEachProcess.map(nameOfFact) };
+      return judged(use.context, { of: 'first-use', violation, setUp: use.differing, race });
+    });
   },
 };
-
-function revised({ context, differing, ofEachProcess }: FirstUse, violation: Violation, { steps }: Attempt): Violation {
-  if (violation.rule === 'error-in-race') {
-    // A request may be turned away on purpose while no call fails, and any two transactions may conflict.
-    const failed = steps.flatMap(({ call }) => (call?.outcome === 'error' ? call : []));
-    const isOfSetUp = ({ shape, touches }: Call): boolean =>
-      differing.some((one) => one.shape === shape || touches.some((table) => one.writes.includes(table)));
-    const hasFailed = failed.length === 0 ? !violation.isOnPurpose : failed.some(isOfSetUp);
-    return hasFailed ? { ...violation, rule: 'failed-first-use' } : violation;
-  }
-  if (violation.rule !== 'no-serial-order' || violation.mismatch.missing.length > 0) return violation;
-  const grader = context.sampler.graderFor({ after: 'race', outcomes: [] });
-  const mayRepeat = (line: Line): boolean =>
-    isSent(line.fact) && !grader.isInsistedOn(line) && ofEachProcess.map(nameOfFact).includes(line.name);
-  return violation.mismatch.extra.every(mayRepeat)
-    ? { ...violation, rule: 'minor-difference', excuse: 'each-process' }
-    : violation;
-}

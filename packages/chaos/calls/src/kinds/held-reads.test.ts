@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { httpStatus } from '../engine/entries/http.ts';
 import { factOfRead } from '../instruments/effects/facts.ts';
 import { Times } from '../instruments/effects/generated.ts';
-import { judgeHeldRead } from './held-reads.ts';
+import { judge } from '../judge/judge.ts';
+import { recordOf } from './held-reads.ts';
 
 let views = 0;
 const read = (body: object, status = 200) =>
@@ -24,7 +25,7 @@ test.each([
   [{}, 404, []],
   [{}, 500, ['error-in-race']],
 ])('a held read that gets %j with %i breaks %j', (body, status, rules) => {
-  const violations = judgeHeldRead(read(body, status), [read(before), read(before)], [read(after), read(after)]);
+  const violations = judge(recordOf(read(body, status), [read(before), read(before)], [read(after), read(after)]));
 
   expect(violations.map(({ rule }) => rule)).toEqual(rules);
 });

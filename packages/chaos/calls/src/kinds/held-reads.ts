@@ -1,15 +1,14 @@
 import type { Attempt, Quota } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
-import { compared, type Violation } from '../cases/violation.ts';
-import { compare, pathsThatDiffer } from '../instruments/effects/compare.ts';
 import { type Fact, factOfRead } from '../instruments/effects/facts.ts';
 import { Masks } from '../instruments/effects/masks.ts';
-import { isError } from '../instruments/effects/status.ts';
 import type { Reply, Scenario } from '../instruments/harness/entry.ts';
 import { entryIn } from '../instruments/harness/sampler.ts';
 import { sendIntoTrap } from '../instruments/harness/trapped.ts';
 import { brief, type Call, closingCallIn, queriesOf } from '../instruments/trace/call.ts';
 import { WAITS } from '../instruments/trace/waits.ts';
+import { judge } from '../judge/judge.ts';
+import type { CaseRecord } from '../judge/record.ts';
 import type { Context } from './attempts/context.ts';
 import { caseRequest, requestOf } from './attempts/request.ts';
 import type { AtCall, Kind } from './kind.ts';
@@ -98,7 +97,7 @@ async function race(context: Context, scenario: Scenario, point: Call): Promise<
   return {
     event: `${reader} was held after "${brief(point)}" while ${writer} ran`,
     violations: hasEnded
-      ? judgeHeldRead(factOf(raced), before.map(factOf), after.map(factOf), context.application.requests.ignore)
+      ? judge(recordOf(factOf(raced), before.map(factOf), after.map(factOf), context.application.requests.ignore))
       : [],
     lanes: [`A: ${writer}`, `B: ${reader}`],
     steps,
@@ -106,39 +105,23 @@ async function race(context: Context, scenario: Scenario, point: Call): Promise<
 }
 
 /** @param before two reads, whose differences are masked */
-export function judgeHeldRead(
+export function recordOf(
   raced: Fact,
   before: readonly Fact[],
   after: readonly Fact[],
   ignored?: readonly string[],
-): readonly Violation[] {
-  const { subject, status } = raced;
-  if (status && isError(status) && ![...before, ...after].some((one) => isError(one.status)))
-    return [
-      {
-        rule: 'error-in-race',
-        subject,
-        sender: 'B',
-        status: status.code,
-        isOnPurpose: status.meaning === 'unavailable',
-      },
-    ];
-  if ([raced, ...before, ...after].some((one) => one.status?.meaning !== 'ok')) return [];
+): CaseRecord<'held-read'> {
   const masks = new Masks(ignored);
   // The hold itself lengthens a duration that the response reports.
   masks.hideFields(/(took|elapsed|latency|[._]ms|[a-z]Ms)$/);
   for (const same of [before, after]) masks.learn(same.map((fact) => [fact]));
-  const [found] = masks.linesOf([raced]);
-  const [old] = masks.linesOf(before.slice(0, 1));
-  const [next] = masks.linesOf(after.slice(0, 1));
-  if (found === undefined || next === undefined) return [];
-  const sinceOld = pathsThatDiffer(old, found);
-  const untilNext = pathsThatDiffer(next, found);
-  if (sinceOld.length === 0 || untilNext.length === 0) return [];
-  const isWrongNumber = (path: string): boolean =>
-    untilNext.includes(path) &&
-    !path.includes('[]') &&
-    [found, old, next].every((line) => /^-?[\d.]+$/.test(line?.fields.get(path) ?? ''));
-  const rule = sinceOld.some(isWrongNumber) ? 'torn-read' : 'mixed-read';
-  return [{ rule, ...compared(compare([next], [found]), 'after the write') }];
+  const lineOf = (facts: readonly Fact[]) => masks.linesOf(facts.slice(0, 1))[0];
+  return {
+    of: 'held-read',
+    subject: raced.subject,
+    statuses: { found: raced.status!, sound: [...before, ...after].map(({ status }) => status!) },
+    found: lineOf([raced]),
+    before: lineOf(before),
+    after: lineOf(after),
+  };
 }

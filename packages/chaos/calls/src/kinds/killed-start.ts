@@ -103,8 +103,7 @@ async function killAt(context: Starting, starts: Starts, { place, point, next }:
   // A command that has done all its work may be one that runs only once, such as the making of a test user.
   const hasFinished = stage.isCommand && next === undefined;
   const again = await runAgain(context, starts, place, hasFinished);
-  const rule = hasFinished ? 'single-use-command' : 'broken-start';
-  const disturbed = { rule, subject: stage.name, error: again.error } as const;
+  const disturbed = { subject: stage.name, error: again.error, isRace: false, hasFinished };
   const violations = await judgeStart(context, disturbed, stages.slice(place + 1), samples[0].facts);
   const steps: readonly CaseStep[] = [
     ...callSteps(killed.trace, () => 0),

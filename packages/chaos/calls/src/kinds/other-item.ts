@@ -7,6 +7,7 @@ import { callsOf } from '../instruments/harness/sampler.ts';
 import { sendIntoTrap } from '../instruments/harness/trapped.ts';
 import { brief, type Call, closingCallIn, commonTo, hasData } from '../instruments/trace/call.ts';
 import { WAITS } from '../instruments/trace/waits.ts';
+import { judgeSymptoms } from '../judge/judge.ts';
 import type { Context } from './attempts/context.ts';
 import type { AtCall, Kind, Outline } from './kind.ts';
 import { Script } from './races/script.ts';
@@ -86,7 +87,7 @@ async function race(context: Context, { name, subject, fresh }: TwoItems, point:
     again.every((one, lane) => partsIn(one).get(path) === partsIn(alone[lane]!).get(path));
   return {
     event: `${name} was held after "${brief(point)}" while another item was read`,
-    violations: swapped.some(isSteady) ? [{ rule: 'foreign-read', subject }] : [],
+    violations: judgeSymptoms(swapped.some(isSteady) && { rule: 'foreign-read', subject }),
     lanes: [`A: ${name}`, 'B: the read of another item'],
     steps,
   };

@@ -1,13 +1,12 @@
 import { type Attempt, NOTHING } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
-import { compared, minorIn, type Violation } from '../cases/violation.ts';
-import { linesIn } from '../instruments/effects/compare.ts';
 import { firstWorkOf } from '../instruments/harness/deferral.ts';
 import { callsOf, entryIn } from '../instruments/harness/sampler.ts';
 import { sendIntoTrap } from '../instruments/harness/trapped.ts';
 import { brief, type Call, hasData, keyOf } from '../instruments/trace/call.ts';
 import { WAITS } from '../instruments/trace/waits.ts';
 import type { Context } from './attempts/context.ts';
+import { judged } from './attempts/judged.ts';
 import { requestOf } from './attempts/request.ts';
 import type { AtCall, Kind } from './kind.ts';
 import { Script } from './races/script.ts';
@@ -35,7 +34,7 @@ export const overlappingJobs: Kind<AtCall<Overlap>, { overlaps: readonly Overlap
     })),
   caseOf: (spec, context) => ({
     requests: [requestOf(context)],
-    attempt: context.verifier.checked(() => judged(context, spec), true),
+    attempt: context.verifier.checked(() => attemptOf(context, spec), true),
     relearn: () => context.sampler.extend(context.plain, 3),
   }),
 };
@@ -121,7 +120,7 @@ async function overlap(context: Context, point: Call, withinMs: number) {
   return { execution, steps: await script.calls(0).steps, againMs: second && second - heldMs };
 }
 
-async function judged(context: Context, { point, holdsMs, ticksMs }: Overlap): Promise<Attempt | null> {
+async function attemptOf(context: Context, { point, holdsMs, ticksMs }: Overlap): Promise<Attempt | null> {
   const { sampler, verifier, plain } = context;
   const run = await overlap(context, point, holdsMs);
   if (run === null) return null;
@@ -130,16 +129,14 @@ async function judged(context: Context, { point, holdsMs, ticksMs }: Overlap): P
   const isSkipped = againMs === undefined && ticksMs === 0;
   if (isSkipped)
     context.log.leaveOut(`a second delivery after "${brief(point)}"`, 'the queue gave none during that hold');
-  const look = async (): Promise<readonly Violation[]> => {
-    const whole = sampler.effectOf(plain);
-    const grader = sampler.graderFor({ after: 'fault', outcomes: [whole] });
-    const mismatch = grader.grade(whole, sampler.linesOf(await execution.observe()));
-    if (linesIn(mismatch).length === 0) return minorIn(mismatch);
-    // A queue delivers at least once on purpose. Two ticks that take the same work have no such excuse.
-    return againMs! > ticksMs && mismatch.missing.length === 0 && mismatch.extra.every(grader.isMessage)
-      ? [{ rule: 'repeated-message', repeats: mismatch.extra, ...compared(mismatch) }]
-      : [{ rule: 'overlapping-jobs', ...compared(mismatch, 'with one run') }];
-  };
+  const look = async () =>
+    judged(context, {
+      of: 'overlap',
+      expected: sampler.effectOf(plain),
+      found: sampler.linesOf(await execution.observe()),
+      calls: callsOf(plain),
+      isRedelivered: againMs! > ticksMs,
+    });
   return {
     event: `a job was held after "${brief(point)}" until ${ticksMs === 0 ? 'its queue delivered it again' : 'a later tick ran it too'}`,
     violations: againMs === undefined ? [] : await verifier.untilRight(look),

@@ -136,12 +136,7 @@ async function race(context: Starting, rivals: InTurn, hold: Spec): Promise<Atte
   await runAll(context, earlier);
   const overlap = await interleaveStarts(context, rivals, hold);
   if (overlap === null) return null;
-  const disturbed = {
-    rule: 'racing-starts',
-    subject: held.name,
-    error: overlap.error,
-    comparedWith: 'A, then B',
-  } as const;
+  const disturbed = { subject: held.name, error: overlap.error, isRace: true };
   const violations = await judgeStart(context, disturbed, later, rivals.state);
   const event = `${held.isCommand ? `the command "${held.name}"` : held.name} was held ${hold.action === 'hold' ? 'after' : 'before the commit of'} "${brief(hold.point)}" while ${other.name} started`;
   return { event, violations, steps: overlap.steps, lanes: [`A: ${held.name}`, `B: ${other.name}`] };

@@ -1,13 +1,12 @@
 import type { Attempt } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
-import { compared, type Violation } from '../cases/violation.ts';
-import { compare, linesIn, type Mismatch } from '../instruments/effects/compare.ts';
-import { type Fact, factOfRead, STATUS } from '../instruments/effects/facts.ts';
-import { labelsIn } from '../instruments/effects/fields.ts';
-import type { Line } from '../instruments/effects/masks.ts';
+import type { Violation } from '../cases/violation.ts';
+import { type Fact, factOfRead } from '../instruments/effects/facts.ts';
 import { isError } from '../instruments/effects/status.ts';
 import { alone, type Reply, type Scenario } from '../instruments/harness/entry.ts';
 import { type Call, commonTo, hasData } from '../instruments/trace/call.ts';
+import { judge, judgeSymptoms } from '../judge/judge.ts';
+import { endOf } from '../judge/record.ts';
 import { type Context, once } from './attempts/context.ts';
 import { caseRequest } from './attempts/request.ts';
 import { describeFault, inject, LANES, stepsOfRequest } from './faults/inject.ts';
@@ -97,34 +96,23 @@ async function faultRead(
   await recorder.rest(0);
   const { event, mark } = describeFault(context, point, fault);
   const steps = stepsOfRequest(context, reply, words, mark);
+  const { without, honestErrors = false } = context.application.requests.promises ?? {};
   const violationsOf = (one: Reply) =>
-    judge(
-      context,
-      one,
-      compare(sampler.linesOf([facts[0]!]), sampler.linesOf([factOfRead(SUBJECT, one, words)])),
-      point,
-    );
+    judge({
+      of: 'faulted-read',
+      expected: sampler.linesOf([facts[0]!]),
+      found: sampler.linesOf([factOfRead(SUBJECT, one, words)]),
+      reply: endOf(one),
+      dependency: point.dependency,
+      mayDiffer: without?.[point.dependency]?.includes('read') === true,
+      honestErrors,
+    });
   async function afterwards(): Promise<readonly Violation[]> {
     const again = await send();
-    if (isError(again)) return [{ rule: 'no-recovery', subject: SUBJECT, sender: 'read', status: again.code }];
+    if (isError(again))
+      return judgeSymptoms({ rule: 'no-recovery', subject: SUBJECT, sender: 'read', status: again.code });
     return violationsOf(again).map((violation) => ({ ...violation, when: 'afterwards' }));
   }
   const during = violationsOf(reply);
   return { event, steps, lanes: LANES, violations: during.length > 0 ? during : await verifier.untilRight(afterwards) };
-}
-
-function judge({ application }: Context, reply: Reply, mismatch: Mismatch, { dependency }: Call): readonly Violation[] {
-  const { without, honestErrors } = application.requests.promises ?? {};
-  if (reply.meaning === 'timeout') return [{ rule: 'hang', subject: dependency, sender: 'read' }];
-  const isAccepted = reply.outcome === 'accepted';
-  const [expected, found] = linesIn(mismatch);
-  if (!(isAccepted || reply.meaning === 'denied') || expected === undefined || found === undefined) return [];
-  const labelsOf = (line: Line) => labelsIn([...line.fields.values()].join());
-  const isEmpty = [...found.fields].every(([path, value]) => path === STATUS || value === 'null');
-  const lacksData = isAccepted && (isEmpty || labelsOf(expected).some((label) => !labelsOf(found).includes(label)));
-  const evidence = { sender: 'read', status: reply.code, ...compared(mismatch) } as const;
-  if (lacksData) return [{ rule: 'wrong-read', content: 'lacking', ...evidence }];
-  if (without?.[dependency]?.includes('read')) return [];
-  const content = isAccepted ? 'other' : undefined;
-  return [{ rule: honestErrors ? 'wrong-read' : 'misleading-response', content, ...evidence }];
 }

@@ -1,14 +1,11 @@
 import type { Attempt, CaseSpec } from '../cases/case.ts';
 import type { Step } from '../cases/steps.ts';
 import type { FollowUp } from '../cases/subject.ts';
-import { compared } from '../cases/violation.ts';
-import { linesIn } from '../instruments/effects/compare.ts';
-import type { Line } from '../instruments/effects/masks.ts';
-import { isSent } from '../instruments/effects/roles.ts';
 import { type Entry, isRecordedWrite, isRetried, NotServed, redeliveryOf } from '../instruments/harness/entry.ts';
 import type { Execution } from '../instruments/harness/execution.ts';
 import { callsOf, entryIn, type Reference } from '../instruments/harness/sampler.ts';
 import type { Context } from './attempts/context.ts';
+import { judged } from './attempts/judged.ts';
 import { caseRequest } from './attempts/request.ts';
 import { LANES } from './faults/inject.ts';
 import { deliverAgain } from './faults/redelivery.ts';
@@ -112,19 +109,13 @@ export async function swap(context: Context, { usual, later }: Delivery): Promis
   const steps = [...(await sendInTurn(context, execution, [1, 0]))];
   // A receiver may refuse an early event, since its sender tries again.
   if (execution.replyTo(1).outcome !== 'accepted') steps.push(...(await sendInTurn(context, execution, [1])));
-  const whole = sampler.effectOf(usual);
-  // A receiver that drops the stale event rightly sends fewer mails, and keeps a shorter history.
-  const isState = ({ name, fact }: Line): boolean =>
-    fact.store !== undefined &&
-    !isSent(fact) &&
-    fact.kind !== 'shared' &&
-    (fact.kind !== 'added' || whole.filter((one) => one.name === name).length < 2);
-  const violations = await verifier.untilRight(async () => {
-    const found = sampler.linesOf(await execution.observeStores());
-    const mismatch = sampler
-      .graderFor({ after: 'fault', outcomes: [whole], others: sampler.effectOf(context.plain) })
-      .grade(whole.filter(isState), found.filter(isState));
-    return linesIn(mismatch).length === 0 ? [] : [{ rule: 'event-order', ...compared(mismatch, 'in the usual order') }];
-  });
+  const violations = await verifier.untilRight(async () =>
+    judged(context, {
+      of: 'late-event',
+      expected: sampler.effectOf(usual),
+      found: sampler.linesOf(await execution.observeStores()),
+      others: sampler.effectOf(context.plain),
+    }),
+  );
   return { event: `the event arrived only after ${later}`, violations, steps, lanes: LANES };
 }

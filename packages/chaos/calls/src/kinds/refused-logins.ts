@@ -1,9 +1,9 @@
 import { groupsOf } from '@qflow/core';
 import type { Attempt } from '../cases/case.ts';
-import type { Violation } from '../cases/violation.ts';
 import type { Execution } from '../instruments/harness/execution.ts';
 import type { Call } from '../instruments/trace/call.ts';
 import { WAITS } from '../instruments/trace/waits.ts';
+import { judgeSymptoms } from '../judge/judge.ts';
 import type { Context } from './attempts/context.ts';
 import { watchConsumers } from './faults/consumers.ts';
 import { SERIES } from './faults/plan.ts';
@@ -32,8 +32,9 @@ export const refusedLogins: Kind<AtCall> = {
       const found = await context.verifier.checked(() => refuseLogins(context, point), true)();
       // Other cases judge the data, and the cut itself.
       const failure = found?.violations.find(({ rule }) => rule === 'crash' || rule === 'no-recovery');
-      const violations: Violation[] =
-        failure && !found?.isSkipped ? [{ rule: 'gave-up', subject: linkOf(point), failure }] : [];
+      const violations = judgeSymptoms(
+        failure && !found?.isSkipped && { rule: 'gave-up', subject: linkOf(point), failure },
+      );
       return found && { ...found, violations };
     },
   }),

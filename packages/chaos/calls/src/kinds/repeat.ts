@@ -1,11 +1,11 @@
 import type { Attempt, CaseSpec } from '../cases/case.ts';
 import { isRetried } from '../instruments/harness/entry.ts';
 import { entryIn } from '../instruments/harness/sampler.ts';
+import { judged } from './attempts/judged.ts';
 import { requestOf } from './attempts/request.ts';
 import { quotaOfFaults } from './call-faults.ts';
 import { LANES } from './faults/inject.ts';
 import { type FaultContext, faultCase, type Model, modelOf } from './faults/model.ts';
-import { judgeRepeats } from './faults/oracle.ts';
 import { sendAndRest } from './faults/write.ts';
 import type { Kind } from './kind.ts';
 
@@ -25,10 +25,9 @@ async function sendTwice(context: FaultContext): Promise<Attempt> {
   const { sampler, plain, model, verifier } = context;
   const execution = await sampler.begin(plain.scenario);
   const steps = [...(await sendAndRest(context, execution)), ...(await sendAndRest(context, execution))];
-  const { whole, grader } = model.expected();
   const violations = await verifier.untilRight(async () =>
     isRetried(entryIn(plain))
-      ? judgeRepeats(grader.grade(whole, sampler.linesOf(await execution.observe())), grader)
+      ? judged(context, { of: 'repeat', runs: model.runs(), found: sampler.linesOf(await execution.observe()) })
       : [],
   );
   return { event: 'the client sent the request twice, without any fault', violations, steps, lanes: LANES };

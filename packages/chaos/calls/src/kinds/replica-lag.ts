@@ -1,15 +1,16 @@
 import type { Attempt } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import { callSteps, requestStep, responseStep } from '../cases/steps.ts';
-import { compared, type Violation } from '../cases/violation.ts';
-import { compare, linesIn, mismatchOf, pairsIn } from '../instruments/effects/compare.ts';
+import type { Violation } from '../cases/violation.ts';
 import { alone, type TracedEvent } from '../instruments/harness/entry.ts';
 import type { Execution } from '../instruments/harness/execution.ts';
 import { entryIn, firstSampleOf, replyIn, traceIn } from '../instruments/harness/sampler.ts';
 import { withTiming } from '../instruments/harness/timing.ts';
 import { isCommit } from '../instruments/trace/caches.ts';
 import { type Call, hasData, isAmong, isOneOf } from '../instruments/trace/call.ts';
+import { endOf } from '../judge/record.ts';
 import type { Context } from './attempts/context.ts';
+import { judged } from './attempts/judged.ts';
 import { requestOf } from './attempts/request.ts';
 import type { AtCall, Kind } from './kind.ts';
 
@@ -79,20 +80,17 @@ async function sendWithLag(context: Context, reads: readonly Call[]): Promise<At
       ...stepsOf(trace.slice(first)),
       responseStep(0, reply, words),
     ],
-    violations: await verifier.untilRight(() => judge(context, execution, reads)),
+    violations: await verifier.untilRight(() => look(context, execution, reads)),
   };
 }
 
-async function judge(context: Context, execution: Execution, reads: readonly Call[]): Promise<readonly Violation[]> {
+async function look(context: Context, execution: Execution, reads: readonly Call[]): Promise<readonly Violation[]> {
   const { sampler, plain } = context;
-  const expected = sampler.effectOf(plain);
   const found = sampler.linesOf(await execution.observe());
-  const ofState = sampler.graderFor({ after: 'race', outcomes: [expected] }).grade(expected, found);
-  const ofResponse = compare(sampler.linesOf(firstSampleOf(plain).responses), sampler.linesOf(execution.responses()));
-  const mismatch = mismatchOf([...pairsIn(ofState), ...pairsIn(ofResponse)]);
-  const { outcome, code } = execution.replyTo();
-  if (outcome === 'accepted' && linesIn(mismatch).length === 0) return [];
-  const failure = outcome === 'accepted' ? undefined : code;
-  const subject = reads[0]!.touches[0]!;
-  return [{ rule: 'stale-replica', ...compared(mismatch, 'without a lag'), subject, reads, failure }];
+  const responses = {
+    expected: sampler.linesOf(firstSampleOf(plain).responses),
+    found: sampler.linesOf(execution.responses()),
+  };
+  const reply = endOf(execution.replyTo());
+  return judged(context, { of: 'replica-lag', expected: sampler.effectOf(plain), found, responses, reply, reads });
 }

@@ -1,12 +1,10 @@
 import { expect, test } from 'vitest';
 import type { Fact } from '../instruments/effects/facts.ts';
-import { Grader } from '../instruments/effects/grader.ts';
 import { Masks } from '../instruments/effects/masks.ts';
 import type { Call } from '../instruments/trace/call.ts';
 import { Savepoints, withSavepoints } from '../instruments/trace/savepoints.ts';
+import { judge } from '../judge/judge.ts';
 import { added, calls } from '../testing/shorthand.ts';
-import { withOptionalWrites } from './faults/optional-writes.ts';
-import { judgeAcknowledged } from './faults/oracle.ts';
 import { savepointFaults } from './savepoint-faults.ts';
 
 /** The trace of one transaction, as the recorder gives it. A call with `!` fails. */
@@ -30,10 +28,9 @@ function rulesOf(plain: string, faulted: string, stored: readonly string[], comp
   const failed = trace.find(({ outcome }) => outcome === 'error')!;
   const point = withSavepoints(usual).find(({ shape }) => shape === failed.shape)!;
   const whole = linesOf(usual.filter(({ kind }) => kind === 'write').flatMap(({ writes }) => writes));
-  const grader = new Grader({ after: 'fault', outcomes: [whole], compared });
-  const expected = { whole, none: [], twice: whole, calls: usual, grader };
-  return judgeAcknowledged(linesOf(stored), expected).map(
-    (one) => withOptionalWrites(one, expected, point, trace).rule,
+  const runs = { whole, none: [], twice: whole, calls: usual };
+  return judge({ of: 'success', runs, found: linesOf(stored), point, trace, roles: { compared } }).map(
+    ({ rule }) => rule,
   );
 }
 

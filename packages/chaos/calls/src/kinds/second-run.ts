@@ -1,9 +1,8 @@
 import type { Attempt, CaseSpec } from '../cases/case.ts';
-import { compared, type Violation } from '../cases/violation.ts';
-import { compare } from '../instruments/effects/compare.ts';
 import { isSent } from '../instruments/effects/roles.ts';
 import { entryIn, firstSampleOf } from '../instruments/harness/sampler.ts';
 import type { Context } from './attempts/context.ts';
+import { judged } from './attempts/judged.ts';
 import { requestOf } from './attempts/request.ts';
 import { LANES_OF_COMMAND } from './faults/command.ts';
 import { sendAndRest } from './faults/write.ts';
@@ -13,7 +12,8 @@ import type { Kind } from './kind.ts';
 export const secondRun: Kind<CaseSpec, { sends: boolean }> = {
   name: 'second-run',
   noun: 'the second run of a command',
-  description: 'Runs a command twice without a fault. A repeated mail or charge is a note.',
+  description:
+    'Runs a command twice without a fault. A repeated call with an amount is wrong data, and any other is a note.',
   suites: ['calls'],
   needs: [],
   learn: async ({ plain }) => ({ sends: firstSampleOf(plain).facts.some(isSent) }),
@@ -30,22 +30,13 @@ async function runTwice(context: Context): Promise<Attempt> {
   const execution = await sampler.begin(plain.scenario);
   async function run() {
     const steps = await sendAndRest(context, execution);
-    return { steps, sent: sampler.linesOf((await execution.observeStores()).filter(isSent)) };
+    return { steps, lines: sampler.linesOf(await execution.observeStores()) };
   }
   const first = await run();
   const second = await run();
-  // Other calls are for the next rows of a batch.
-  const repeats = compare(first.sent, second.sent).extra.filter(({ text }) =>
-    first.sent.some((one) => one.text === text),
-  );
-  const violation: Violation = {
-    rule: 'repeated-run',
-    repeats,
-    ...compared({ missing: [], extra: repeats }, 'after one run'),
-  };
   return {
     event: `${entryIn(plain).name} ran twice, without any fault`,
-    violations: repeats.length > 0 ? [violation] : [],
+    violations: judged(context, { of: 'second-run', first: first.lines, second: second.lines }),
     steps: [...first.steps, ...second.steps],
     lanes: LANES_OF_COMMAND,
   };

@@ -4,6 +4,7 @@ import type { Violation } from '../cases/violation.ts';
 import { NotServed } from '../instruments/harness/entry.ts';
 import type { Call } from '../instruments/trace/call.ts';
 import { meets, type Timer } from '../instruments/trace/timers.ts';
+import { judgeSymptoms } from '../judge/judge.ts';
 import { quotaOfTimer } from './attempts/budget.ts';
 import { type Context, timersBeside } from './attempts/context.ts';
 import { describeFault, inject, LANES, stepsOfRequest } from './faults/inject.ts';
@@ -57,10 +58,9 @@ async function faultTimer(context: FaultContext, timer: Timer, point: Call, faul
   const steps = stepsOfRequest(context, reply, execution.words, mark);
   const stuck = await verifier.untilRight(async (): Promise<readonly Violation[]> => {
     const lacking = recorder.background.lackingIn(timer, faultMs);
-    if (lacking === undefined) return [];
-    return [
-      { rule: (await hasLease(context, timer)) ? 'paused-timer' : 'stuck-timer', subject: nameOf(timer), lacking },
-    ];
+    return judgeSymptoms(
+      lacking && { rule: 'stuck-timer', subject: nameOf(timer), lacking, hasLease: await hasLease(context, timer) },
+    );
   });
   if (stuck.length === 0) await execution.rest();
   return {

@@ -7,14 +7,15 @@ import { sendIntoTrap } from '../instruments/harness/trapped.ts';
 import { brief, type Call, hasData } from '../instruments/trace/call.ts';
 import { meets, type Timer } from '../instruments/trace/timers.ts';
 import { WAITS } from '../instruments/trace/waits.ts';
+import { judge } from '../judge/judge.ts';
+import type { Expected } from '../judge/record.ts';
+import { endsOf } from '../judge/record.ts';
 import { quotaOfTimer } from './attempts/budget.ts';
 import { type Context, timersBeside } from './attempts/context.ts';
+import { judged } from './attempts/judged.ts';
 import { requestOf } from './attempts/request.ts';
 import type { AtCall, Kind } from './kind.ts';
-import type { Expected } from './races/endings.ts';
-import { judgeStatuses } from './races/errors.ts';
 import { writtenBy } from './races/holds.ts';
-import { judgeState } from './races/oracle.ts';
 import { Script } from './races/script.ts';
 
 /** Races an entry with each timer that meets its tables: either is held while the other runs. */
@@ -70,7 +71,7 @@ async function holdRequest(context: Context, { calls, periodMs }: Timer, point: 
   );
   await script.calls(1).release(0);
   await request;
-  return judged(context, execution, script, `the request was held after "${brief(point)}" while a timer ran`);
+  return attemptOf(context, execution, script, `the request was held after "${brief(point)}" while a timer ran`);
 }
 
 async function holdTick(context: Context, { periodMs }: Timer, point: Call): Promise<Attempt | null> {
@@ -86,11 +87,11 @@ async function holdTick(context: Context, { periodMs }: Timer, point: Call): Pro
   await script.request(0, request).calls(0, 1).release(1);
   await request;
   await recorder.rest(WAITS.silence.withJobsMs);
-  return judged(context, execution, script, `a timer was held after "${brief(point)}" while the request ran`);
+  return attemptOf(context, execution, script, `a timer was held after "${brief(point)}" while the request ran`);
 }
 
 /** An acknowledged request has to end as it does between two ticks. */
-async function judged(
+async function attemptOf(
   { recorder, sampler, verifier, plain }: Context,
   execution: Execution,
   script: Script,
@@ -106,17 +107,20 @@ async function judged(
     endings: plain.samples.map((one) => ({
       name: 'without a race',
       order: [0, 1],
-      replies: one.replies,
+      replies: endsOf(one.replies),
       responses: [],
       lines: sampler.linesOf(one.facts),
     })),
     contested: [...writtenBy(callsOf(plain))].sort().join(', '),
-    isOfUnpausedJob: () => false,
-    graderFor: sampler.graderFor,
   };
-  const look = async () =>
-    judgeState({ replies, responses: [], lines: sampler.linesOf(await execution.observe()) }, expected);
+  const ends = endsOf(replies);
+  async function look() {
+    const race = { replies: ends, responses: [], lines: sampler.linesOf(await execution.observe()) };
+    return judged({ sampler }, { of: 'race', race, expected });
+  }
   const violations =
-    replies[0]!.outcome === 'accepted' ? await verifier.untilRight(look) : judgeStatuses({ replies }, expected);
+    replies[0]!.outcome === 'accepted'
+      ? await verifier.untilRight(look)
+      : judge({ of: 'responses', replies: ends, expected });
   return { event, violations, steps, lanes: [`A: ${entryIn(plain).name}`, 'B: a timer'] };
 }

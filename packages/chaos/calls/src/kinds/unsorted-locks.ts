@@ -5,6 +5,7 @@ import { callsOf, firstSampleOf } from '../instruments/harness/sampler.ts';
 import type { ForeignKey } from '../instruments/state/stores.ts';
 import { type Call, countOf, isAmong, isSameTable, keyOf } from '../instruments/trace/call.ts';
 import { firstLocksIn, transactionsIn } from '../instruments/trace/locks.ts';
+import { judgeSymptoms } from '../judge/judge.ts';
 import { requestOf } from './attempts/request.ts';
 import type { Kind } from './kind.ts';
 
@@ -41,7 +42,7 @@ export const unsortedLocks: Kind<CaseSpec & { readonly loop: Loop }, { loops: re
       const { words } = execution;
       return {
         event: `${reply.entry.name} ran alone`,
-        violations: [{ rule: 'unsorted-locks', subject: table, lock, source }],
+        violations: judgeSymptoms({ rule: 'unsorted-locks', subject: table, lock, source }),
         lanes: [reply.entry.name],
         steps: [
           requestStep(0, reply, words),

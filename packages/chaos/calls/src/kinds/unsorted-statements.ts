@@ -3,6 +3,7 @@ import type { Attempt } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import { callsOf, entryIn, firstSampleOf } from '../instruments/harness/sampler.ts';
 import { type Call, isSameTable } from '../instruments/trace/call.ts';
+import { followedUp } from '../judge/judge.ts';
 import type { Context } from './attempts/context.ts';
 import {
   deadlockCase,
@@ -66,7 +67,7 @@ async function attempt(context: Context, meeting: Meeting): Promise<Attempt | nu
     stop: stopAmongMovedRows,
   });
   if (found === null || found.violations.length === 0) return found;
-  return { ...found, violations: [{ rule: 'unsorted-statement', subject, statement }] };
+  return { ...found, violations: [followedUp(found.violations[0]!, { end: 'moved-rows', statement })] };
 }
 
 /**

@@ -34,6 +34,14 @@ test('a time that most endpoints set is a stamp, also from NULL, and the counter
   expect(usage.onlyStamps({ changes: [rowOf('tokens', { used_at: null }, { used_at: NOW })] })).toBe(true);
 });
 
+test('a column that most endpoints raise by one counts requests', () => {
+  const usage = usageOf({ 'GET /a': [STAMP], 'PUT /b': [STAMP], 'POST /c': [STAMP] });
+
+  expect(noiseOf(usage, stamped).counts).toEqual([{ table: 'tokens', column: 'uses' }]);
+  expect(noiseOf(usage, rowOf('tokens', { uses: 1 }, { uses: 61 })).counts).toEqual([]);
+  expect(noiseOf(usageOf({ 'POST /c': [STAMP] }), stamped).counts).toEqual([]);
+});
+
 test('a table counts as edited where an endpoint changes a row that it has not added', () => {
   const usage = usageOf({ 'POST /a': ['insert tasks', 'insert notes', 'update notes'], 'PUT /b': ['update tasks'] });
 
@@ -64,6 +72,9 @@ test.each<[string, Record<string, readonly string[]>, object, boolean]>([
   ['a read lists it', { ...resources, 'GET /log': ['select entries'] }, entry, true],
   ['only two resources append', { ...resources, 'PUT /c': ['update b', 'insert entries'] }, entry, false],
   ['it has an amount', resources, { ...entry, delta: '-12.50' }, false],
+  ['it has an amount that is named like a key', resources, { ...entry, fee_id: 60 }, false],
+  ['it has a flag for a worker', resources, { ...entry, erledigt: false }, false],
+  ['it has a time for a worker', resources, { ...entry, done_at: null }, false],
   ['a read adds it up', { ...resources, 'GET /sum': ['select entries sum(id)'] }, entry, false],
   ['a request changes it', { ...resources, 'PUT /d': ['update entries', 'update d'] }, entry, false],
   [
@@ -77,7 +88,9 @@ test.each<[string, Record<string, readonly string[]>, object, boolean]>([
   ['it tells only what and when', { 'PUT /a': resources['PUT /a'] }, { id: 1, action: 'rename', at: NOW }, true],
   ['its only writer refers to an order', { 'PUT /a': resources['PUT /a'] }, { id: 1, order_id: 1, at: NOW }, false],
 ])('a table is a change log, or not, where %s', (_, endpoints, row, isLog) => {
-  expect(noiseOf(usageOf(endpoints), rowOf('entries', undefined, row)).logs).toEqual(isLog ? ['entries'] : []);
+  const renamed = rowOf('a', { name: 'Red' }, { name: 'Blue' }, '7');
+
+  expect(noiseOf(usageOf(endpoints), renamed, rowOf('entries', undefined, row)).logs).toEqual(isLog ? ['entries'] : []);
 });
 
 test('a table of versions is a change log although it copies an amount, and a ledger with the balance is not', () => {

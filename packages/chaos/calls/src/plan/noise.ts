@@ -1,7 +1,8 @@
 import { groupsOf } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
-import { isIdColumn } from '../instruments/effects/facts.ts';
-import { columnName, isNamedAmount, tableOf } from '../instruments/effects/names.ts';
+import { uniqBy } from 'es-toolkit';
+import { isNumber, keysOf, withoutKeys } from '../instruments/effects/amounts.ts';
+import { columnName, tableOf } from '../instruments/effects/names.ts';
 import { isStamp, type Noise } from '../instruments/effects/noise.ts';
 import { jsonIn } from '../instruments/http/message.ts';
 import type { Change } from '../instruments/state/stores.ts';
@@ -9,6 +10,7 @@ import { isAmong } from '../instruments/trace/call.ts';
 import type { Statement } from '../instruments/trace/statement.ts';
 import { changedCells, isTime } from './effects.ts';
 import type { Exchange } from './model/exchange.ts';
+import { type Seen, sessionsIn } from './sessions.ts';
 
 // The statements of all endpoints tell which writes may be noise, and the rows of a few requests then have to confirm it.
 // In doubt a write counts as data, since noise fails no run.
@@ -17,8 +19,10 @@ import type { Exchange } from './model/exchange.ts';
 const MANY = 3;
 /** A statement that sets more columns saves a whole row. */
 const MOST_STAMPED_COLUMNS = 3;
-/** A row with such a column waits for a worker. */
+/** A row with such a column may wait for a worker. This guess only takes the role of a log away, and never gives it. */
 const FOR_LATER = /stat(e|us)|attempt|tries|processed|publish|sent|deliver|locked|run_?at/i;
+/** So may a row in which such a column is still empty. */
+const TIME_COLUMN = /_(at|on)$|At$/;
 
 /** The statements of one request. */
 export interface Use {
@@ -72,19 +76,29 @@ export class Usage {
   }
 
   /** The noise among the changes of these requests. */
-  noiseIn(exchanges: readonly Pick<Exchange, 'changes'>[]): Noise {
+  noiseIn(exchanges: readonly Seen[]): Noise {
     const stamps = exchanges.flatMap(({ changes }) => changes.flatMap((change) => this.#stampsIn(change)));
     const added = exchanges.flatMap(({ changes }) =>
-      changes.filter(isNewRow).map((entry) => ({ entry, isVersion: changes.some((one) => isCopyOf(entry, one)) })),
+      changes.filter(isNewRow).map((entry) => ({
+        entry,
+        isVersion: changes.some((one) => isCopyOf(entry, one)),
+        hasAmount: hasAmount(entry, changes),
+      })),
     );
     const logs = groupsOf(added, ({ entry }) => entry.table).filter((all) => {
       const { table } = all[0].entry;
-      const rows = all.map(({ entry }) => rowIn(entry.after));
-      return !this.#isAddedUp(table) && (all.some(({ isVersion }) => isVersion) || this.#isLog(table, rows));
+      const entries = all.map(({ entry }) => entry);
+      if (this.#isAddedUp(table)) return false;
+      return (
+        all.some(({ isVersion }) => isVersion) || (!all.some((one) => one.hasAmount) && this.#isLog(table, entries))
+      );
     });
+    const counts = exchanges.flatMap(({ changes }) => changes.flatMap((change) => this.#countsIn(change)));
     return {
-      stamps: groupsOf(stamps, (one) => JSON.stringify(one)).map(([first]) => first),
+      stamps: uniqBy(stamps, (one) => JSON.stringify(one)),
       logs: logs.map(([first]) => first.entry.table),
+      sessions: sessionsIn(exchanges),
+      counts: uniqBy(counts, (one) => JSON.stringify(one)),
       edited: [...new Set(this.#uses.flatMap(editedBy))],
     };
   }
@@ -122,8 +136,18 @@ export class Usage {
     });
   }
 
-  #isLog(table: string, rows: readonly Row[]): boolean {
-    if (rows.some((row) => hasAmount(row) || Object.keys(row).some((one) => FOR_LATER.test(one)))) return false;
+  /** A common update that raises a column by one counts requests, as a rate limiter does. */
+  #countsIn(change: Change): NonNullable<Noise['counts']> {
+    const table = tableOf({ subject: change.table });
+    const updates = this.#commonUpdates.filter(({ writes }) => isAmong(table, writes));
+    const isAssigned = (column: string): boolean =>
+      updates.map(assignedIn).some((all) => all.length <= MOST_STAMPED_COLUMNS && all.includes(column.toLowerCase()));
+    const cells = updates.length === 0 ? [] : changedCells(change);
+    return cells.flatMap(({ column, step }) => (step === 1 && isAssigned(column) ? { table, column } : []));
+  }
+
+  #isLog(table: string, entries: readonly Change[]): boolean {
+    if (mayWaitForWorker(entries.map(({ after }) => rowIn(after)))) return false;
     const writers = this.#uses.filter((use) => isAmong(table, writtenBy(use)));
     const verbsOf = ({ statements }: Use) =>
       statements.flatMap(({ verb, writes }) => (verb && isAmong(table, writes) ? verb : []));
@@ -136,7 +160,7 @@ export class Usage {
       statements.find(({ touches }) => isAmong(table, touches))?.verb === undefined;
     const onlyAppend = writers.filter((use) => !verbsOf(use).includes('changes') && !looksFirst(use));
     if (resourcesAmong(onlyAppend) >= MANY) return true;
-    return this.#statementsOn(table).every(({ verb }) => verb === 'adds') && rows.every(tellsOnlyWhatAndWhen);
+    return this.#statementsOn(table).every(({ verb }) => verb === 'adds') && entries.every(tellsOnlyWhatAndWhen);
   }
 
   #isAddedUp(table: string): boolean {
@@ -158,21 +182,42 @@ function resourcesAmong(writers: readonly Use[]): number {
   return new Set(written.map((tables) => tables.sort().sort((one, other) => countOf(one) - countOf(other))[0])).size;
 }
 
-const isNumber = (value: unknown): boolean => typeof value !== 'boolean' && /^-?\d+(\.\d+)?$/.test(String(value));
+const stepsIn = (changes: readonly Change[]): readonly number[] =>
+  changes.flatMap(changedCells).map(({ step }) => Math.abs(step));
 
-/** Any number may be the amount of a ledger, unless it is an id or a time. */
-const hasAmount = (row: Row): boolean =>
-  Object.entries(row).some(
-    ([column, value]) => isNamedAmount(column) || (isNumber(value) && !isIdColumn(column) && !isTime(String(value))),
+/** Any number may be the amount of a ledger, unless it is a time, a key of its own row, or the key of a row that the request writes. */
+function hasAmount(entry: Change, changes: readonly Change[]): boolean {
+  const numbers = Object.values(rowIn(entry.after))
+    .map(String)
+    .filter((value) => isNumber(value) && !isTime(value));
+  const others = changes.filter((one) => one !== entry);
+  const own = withoutKeys(numbers, keysOf(entry));
+  const moved = stepsIn(others);
+  if (own.some((one) => moved.includes(Math.abs(Number(one))))) return true;
+  return withoutKeys(own, others.flatMap(keysOf)).length > 0;
+}
+
+/** A flag that every entry begins without is there for somebody to set. */
+function mayWaitForWorker(rows: readonly Row[]): boolean {
+  return Object.keys(rows[0] ?? {}).some(
+    (column) =>
+      FOR_LATER.test(column) ||
+      rows.every((row) => row[column] === false || (row[column] === null && TIME_COLUMN.test(column))),
   );
+}
 
 /** A row that refers to nothing, and holds only a time and plain words, gives no one anything to act on. */
-function tellsOnlyWhatAndWhen({ id, ...row }: Row): boolean {
-  const cells = Object.entries(row).filter(([, value]) => value !== null);
-  const others = cells.filter(([, value]) => !isTime(String(value)));
+function tellsOnlyWhatAndWhen({ key, after, references = [] }: Change): boolean {
+  const row = rowIn(after);
+  const cells = Object.values(row).flatMap((value) => (value === null ? [] : String(value)));
+  const others = withoutKeys(
+    cells,
+    cells.filter((one) => key.match(/[\w-]+/g)?.includes(one)),
+  );
   return (
-    others.length < cells.length &&
-    others.every(([column, value]) => !isIdColumn(column) && /^[a-z_]+$/.test(String(value)))
+    references.every((column) => row[column] === null) &&
+    others.some(isTime) &&
+    others.every((value) => isTime(value) || /^[a-z_]+$/.test(value))
   );
 }
 
@@ -182,10 +227,13 @@ function isCopyOf(entry: Change, original: Change): boolean {
   const copy = rowIn(entry.after);
   const cells = Object.entries(rowIn(original.after ?? original.before));
   const further = Object.keys(copy).filter((column) => !cells.some(([own]) => own === column));
+  // A ledger also has the amount by which the row has changed. A step of one may as well be a kind of operation.
+  const isStep = (value: unknown): boolean =>
+    stepsIn([original]).some((step) => step > 1 && step === Math.abs(Number(value)));
   return (
     cells.length > 1 &&
     further.length > 0 &&
-    !further.some((column) => isNamedAmount(column) || FOR_LATER.test(column)) &&
-    cells.every(([column, value]) => column in copy && JSON.stringify(copy[column]) === JSON.stringify(value))
+    cells.every(([column, value]) => column in copy && JSON.stringify(copy[column]) === JSON.stringify(value)) &&
+    !further.some((column) => FOR_LATER.test(column) || isStep(copy[column]))
   );
 }

@@ -1,4 +1,4 @@
-import { changesNumber } from '../instruments/effects/amounts.ts';
+import { changesNumber } from '../instruments/effects/guesses.ts';
 import type { Statement } from '../instruments/trace/statement.ts';
 import type { Usage } from './noise.ts';
 

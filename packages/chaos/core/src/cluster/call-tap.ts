@@ -57,6 +57,8 @@ export interface TracedCall {
   readonly comment?: string;
   /** The cause of an error that the dependency itself has given. */
   readonly error?: 'deadlock' | 'duplicate' | 'missing-table' | 'serialization';
+  /** The dependency's own message for a deadlock or a conflict. A response that has it passes that error on. */
+  readonly errorMessage?: string;
   /** Of an HTTP write or a mail, whose effect no store shows. It holds payload, so results never do. */
   readonly http?: HttpWrite;
 }

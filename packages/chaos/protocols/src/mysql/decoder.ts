@@ -177,7 +177,12 @@ export function decoder(session: Session): Decoder {
     if (command.prepared && response.prepared) commands.confirm(command.prepared, response.prepared);
     const isInTransaction = (status & statusFlags.inTransaction) !== 0;
     const hasFailed = failure !== undefined || response.errorCode !== undefined;
-    const result = sql.settle(statements, failure ? [] : response.results, { hasFailed, isInTransaction, error });
+    const result = sql.settle(statements, failure ? [] : response.results, {
+      hasFailed,
+      isInTransaction,
+      error,
+      errorMessage: response.errorMessage,
+    });
     if (!isInTransaction && pending.length === 0) sql.idle();
     session.settle(call, () => result, result.isDurable ? 'write' : 'read');
     if (pending.length === 0) repairer?.afterResponse(hasFailed);

@@ -20,6 +20,7 @@ export interface Response {
   /** The last flags that it had. An error has none. */
   status?: number;
   errorCode?: number;
+  errorMessage?: string;
   prepared?: { readonly id: number; readonly parameters: number };
 }
 
@@ -53,6 +54,8 @@ export function* responseTo(
     const fields = new Fields(last.body, 1);
     if (isError(last)) {
       response.errorCode = fields.int(2);
+      // A marker and the SQLSTATE come first.
+      response.errorMessage = last.body.slice(fields.at + 6);
       return false;
     }
     // EOF has a count of warnings before its flags, and OK has the affected rows and the last id.

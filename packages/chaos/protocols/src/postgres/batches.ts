@@ -6,7 +6,7 @@ import type { OpenCall, Session } from '../wire/session.ts';
 import { housekeeping } from '../wire/tapped-connection.ts';
 import { causes, codes } from './errors.ts';
 import { Failure, type Work } from './failure.ts';
-import { codeIn, message } from './messages.ts';
+import { codeIn, message, messageIn } from './messages.ts';
 import { Pipeline } from './pipeline.ts';
 import { postgresPurpose, type StatementEnd } from './purpose.ts';
 import { canSplit, hasOwnTransaction, split } from './split.ts';
@@ -49,6 +49,7 @@ interface Batch {
   failure?: Failure;
   hasFailed?: boolean;
   error?: TracedCall['error'];
+  errorMessage?: string | undefined;
   /** The proxy's own ROLLBACK follows it, and has not been answered yet. */
   awaitsRollback?: boolean;
   /** Of a simple query between the proxy's BEGIN and COMMIT: the part that responds now, and the last CommandComplete. */
@@ -282,6 +283,7 @@ export class Batches {
     const { call, statements, results, ends } = batch;
     const code = type === 'E' ? codeIn(body) : undefined;
     if (code !== undefined && !batch.failure) batch.error ??= causes[code];
+    if (code !== undefined) batch.errorMessage ??= messageIn(body);
     batch.isSuspended = type === 's';
     batch.pipeline.hasFailed ||= type === 'E';
     const statement = statements[ends.length];
@@ -313,7 +315,12 @@ export class Batches {
     this.#pending.shift();
     const isInTransaction = status !== 'I';
     this.#isInTransaction = isInTransaction;
-    const result = this.#sql.settle(statements, results, { hasFailed, error, isInTransaction });
+    const result = this.#sql.settle(statements, results, {
+      hasFailed,
+      error,
+      errorMessage: batch.errorMessage,
+      isInTransaction,
+    });
     if (!isInTransaction && this.#pending.length === 0) this.#sql.idle();
     this.#session.settle(
       call,

@@ -4,7 +4,7 @@ import { IMPLICIT_TLS_PORT, relay } from './relay.ts';
 
 export const smtp: Protocol = {
   title: 'SMTP',
-  traits: { hasTransactions: false, effect: 'sends', usuallyCaches: false },
+  traits: { hasTransactions: false, effect: 'sends', usuallyCaches: false, carriesMail: true },
   schemes: { smtp: {} },
   port: 25,
   speaksFirst: 'dependency',

@@ -15,6 +15,14 @@ export function remember<Key, Value>(known: Map<Key, Value>, key: Key, value: Va
   if (known.set(key, value).size > MAX_STATEMENTS) known.delete(known.keys().next().value!);
 }
 
+/** How the response to some statements has ended. */
+interface Ended {
+  readonly hasFailed: boolean;
+  readonly isInTransaction: boolean;
+  readonly error: Result['error'];
+  readonly errorMessage?: string | undefined;
+}
+
 /** An injected error takes the place of the first such statement, so a BEGIN or SAVEPOINT before it still runs. */
 export const doesWork = ({ kind }: Statement): boolean => kind !== 'housekeeping' && kind !== 'begin';
 
@@ -109,7 +117,7 @@ export class SqlSession {
   settle(
     statements: readonly Statement[],
     results: readonly StatementResult[],
-    { hasFailed, isInTransaction, error }: { error: Result['error']; hasFailed: boolean; isInTransaction: boolean },
+    { hasFailed, isInTransaction, error, errorMessage }: Ended,
   ): Result {
     let [isDurable, hasRows] = [false, false];
     for (const [index, { rows, hasCommitted }] of results.entries()) {
@@ -133,6 +141,8 @@ export class SqlSession {
       isInTransaction,
       isDurable,
       ...(error && { error }),
+      // The messages of other errors quote rows.
+      ...((error === 'deadlock' || error === 'serialization') && errorMessage && { errorMessage }),
     };
   }
 }

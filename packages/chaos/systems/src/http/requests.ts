@@ -62,8 +62,10 @@ export const requestsSchema = z.object({
 
   /** Services, tables and columns that `races` and `calls` do not compare. */
   ignore: names('must be a list of tables and columns, as in [visits, users.last_seen]').optional(),
-  /** Names whose differences fail, although they suggest a log or a message. */
+  /** Names whose differences fail, whatever excuse they have. */
   compare: names('must be a list of tables, columns and calls, as in [activity_log, POST /mails]').optional(),
+  /** Services and calls that only send a message, so that a repeated or lost one is a note. */
+  messages: names('must be a list of services and calls, as in [mailer, POST /mails]').optional(),
   /** Endpoints and operations whose sender repeats a request, as that of a webhook does. */
   redelivered: names('must be a list of endpoints or operations, as in [POST /webhooks/*]').optional(),
   /** False: `calls` cuts the connections of a process instead of killing it. */

@@ -23,6 +23,7 @@ import { hasNewToken } from './tokens.ts';
 
 /** A larger body is an upload. */
 const MOST_VARIED_BYTES = 16_384;
+const MOST_PAGE_BYTES = 65_536;
 
 /** A task gets its retries too. */
 export async function sendRecorded(instruments: Instruments, request: HttpRequest, lane = 0) {
@@ -104,6 +105,8 @@ export function recordedEntry(
         comesAgain: comesAgain(response),
         isDropped: outcome !== 'accepted' && isDropped(response),
         hasToken: response && outcome === 'accepted' && hasNewToken(response, request),
+        page:
+          outcome === 'accepted' && end.body === null ? response?.body.toString('utf8', 0, MOST_PAGE_BYTES) : undefined,
         hasFailedAfterwards: response?.headers[HEADERS.lateError] !== undefined,
         events: instruments.sandbox?.events,
         ...end,

@@ -4,7 +4,6 @@ import type { Entry, Origin, Read, State, Written } from '../../instruments/harn
 import type { HttpRequest, HttpResponse } from '../../instruments/http/message.ts';
 import { writtenBy } from '../../plan/effects.ts';
 import type { Traffic } from '../../plan/endpoints.ts';
-import { isDeletion } from '../../plan/model/endpoint-names.ts';
 import { type Exchange, type Verdict, verdictOf } from '../../plan/model/exchange.ts';
 import { addressOfRead, fieldsOf, type Invocation, lacksResponse } from '../../plan/model/invocation.ts';
 import { idsIn, withNewIds } from '../../plan/model/new-ids.ts';
@@ -174,7 +173,7 @@ export class Replayer {
       name,
       test: exchange.test,
       path: { title, id: paths.of(exchange)?.id },
-      effect: isDeletion(name) ? 'delete' : 'write',
+      effect: request.method === 'DELETE' ? 'delete' : 'write',
       origin: this.#originOf(from),
       isRetried: Object.keys(request.headers).some((header) => header.includes('idempoten')),
       hasJobs: sample === undefined || exchanges.some((one) => one.hasJobs),

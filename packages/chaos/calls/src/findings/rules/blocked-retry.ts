@@ -4,7 +4,6 @@ import { everyRetryGets } from './stuck-retry.ts';
 
 export const blockedRetry: Rule<'blocked-retry'> = {
   check: 'clean-responses',
-  consequence: 'minor',
   title: ({ who }) => `a retry of ${who} is turned away`,
   sentence: ({ status }) => everyRetryGets(status),
   cure: 'Release the lock on every error path, and respond to a repeat as to the first request.',

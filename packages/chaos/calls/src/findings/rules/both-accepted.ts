@@ -1,4 +1,3 @@
-import { linesIn } from '../../instruments/effects/compare.ts';
 import { withPlaceholders } from '../../instruments/effects/names.ts';
 import { type Occurrence, operationsOf } from '../occurrence.ts';
 import type { Phrases } from '../phrases.ts';
@@ -13,7 +12,6 @@ type OfRefusal = Occurrence<'both-accepted' | 'deleted-twice'>;
 
 export const bothAccepted: Rule<'both-accepted'> = {
   check: 'serial-order',
-  consequence: 'data',
   title,
   sentence: ({ loser, isOtherAccepted, expected, status }) =>
     `${isOtherAccepted ? 'both were' : `${loser} was`} acknowledged, although one after the other ${loser} ${expected === status ? 'is refused' : `gets ${expected}`}`,
@@ -21,7 +19,6 @@ export const bothAccepted: Rule<'both-accepted'> = {
   diagnose,
   traits: (occurrence) => [...traitsOfRefusal(occurrence), ...(occurrence.violation.isDataRight ? ['right data'] : [])],
   damage: damageOfRefusal,
-  mayBeNoise: ({ besideNoise, mismatch }) => (besideNoise?.isHarmless ? [mismatch] : []),
 };
 
 function title({ both }: Phrases): string {
@@ -34,7 +31,6 @@ function diagnose(occurrence: Occurrence<'both-accepted'>, phrases: Phrases): Pa
   if (isDataRight)
     return {
       title: `${phrases.both} succeed, and the data is right`,
-      consequence: 'other',
       cure: 'If a success grants something, such as an admission, put the condition into the write, and respond by the number of rows affected.',
     };
   const fix = { cure: adviceOnRace(occurrence, phrases.calls) };
@@ -44,9 +40,7 @@ function diagnose(occurrence: Occurrence<'both-accepted'>, phrases: Phrases): Pa
   if (checked !== undefined)
     return { title: `${title(phrases)} pass the check of ${withPlaceholders(checked)}`, ...fix };
   const rows = violation.besideNoise === undefined ? wrongRowsIn(occurrence) : [];
-  // Only a time may have changed, or a store that is not read. So the data is not known to be wrong.
-  if (rows.length === 0)
-    return violation.besideNoise || linesIn(violation.mismatch).length === 0 ? { consequence: 'other', ...fix } : fix;
+  if (rows.length === 0) return fix;
   const end = rows.every(({ kind }) => kind === 'extra')
     ? `write ${phrases.what} once too often`
     : `leave a wrong state of ${phrases.what}`;

@@ -7,7 +7,6 @@ import type { Rule } from './rule.ts';
 
 export const brokenStart: Rule<'broken-start'> = {
   check: 'start-resumes',
-  consequence: 'crash',
   title: ({ failure }) => `a first start cannot resume when ${failure}`,
   sentence: describeSecondStart,
   cure: 'Commit each migration together with its record, or make each statement safe to repeat, as with IF NOT EXISTS.',

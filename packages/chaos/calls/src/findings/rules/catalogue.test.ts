@@ -31,6 +31,7 @@ const readThenWrite = (isLocked: () => boolean, price: number): Program => ({
 const sending =
   (target: string) =>
   (bug: boolean): Program => ({
+    keys: { messages: ['POST /mails'] },
     spend: async ({ db, value }) => void (await retried(() => db.post(target, bug ? null : value))),
   });
 
@@ -79,7 +80,7 @@ const twins: Partial<Record<RuleName, Twins>> = {
   'lost-message': [
     'calls',
     (bug) => ({
-      keys: { restarts: false },
+      keys: { restarts: false, messages: ['POST /mails'] },
       async spend({ db, id, value }) {
         await charge({ db, id });
         if (bug) await db.post('/mails', value).catch(() => undefined);
@@ -113,8 +114,8 @@ const twins: Partial<Record<RuleName, Twins>> = {
     'calls',
     (bug) => ({
       async spend({ db, id }) {
-        const work = () => charge({ db, id }).then(() => db.insert('audit_log'));
-        await (bug ? work() : db.transaction(work));
+        await charge({ db, id });
+        if (bug) await db.set('audit_log', 'spent');
       },
     }),
   ],

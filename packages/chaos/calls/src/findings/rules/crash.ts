@@ -5,7 +5,6 @@ import type { Rule } from './rule.ts';
 
 export const crash: Rule<'crash'> = {
   check: 'lives',
-  consequence: 'crash',
   title: ({ failure }) => `a process exits when ${failure}`,
   sentence: ({ exit, how }) => `${exit.node} exited by itself: ${how}`,
   cure: 'Handle the error that the log shows. If the process exits on purpose and a supervisor restarts it, add "lives" to "accept".',

@@ -3,7 +3,6 @@ import type { Rule } from './rule.ts';
 
 export const endlessKey: Rule<'endless-key'> = {
   check: 'no-leaks',
-  consequence: 'leftover',
   title: ({ who }) => `${who} leaves a key without its expiry`,
   sentence: ({ subject }) => `the key ${subject} stays without its expiry`,
   cure: 'Write the key and its expiry in one step: SET with EX, a transaction, or a script.',

@@ -16,8 +16,10 @@ type OfError = Occurrence<'error-in-race'>;
 
 const laneOf = ({ violation }: OfError): number => Number(violation.sender === 'B');
 
-const errorOf = ({ status, isInBody }: OfError['violation']): string =>
-  isInBody ? `a server error inside a ${status}` : String(status || 'a broken connection');
+const errorOf = ({ status, isInBody, mayBeRefusal }: OfError['violation']): string =>
+  isInBody
+    ? `${mayBeRefusal ? 'an unusual' : 'a server'} error inside a ${status}`
+    : String(status || 'a broken connection');
 
 export const curesOfDeadlock = {
   statements: 'Take the locks in the same order in both requests, or retry the transaction after a deadlock.',
@@ -28,7 +30,6 @@ export const curesOfDeadlock = {
 
 export const errorInRace: Rule<'error-in-race'> = {
   check: 'clean-responses',
-  consequence: 'crash',
   title: ({ race }) => `${race} ends in a server error`,
   sentence: (violation) => `${senders[violation.sender]} got ${errorOf(violation)}`,
   cure: 'Retry the transaction after a conflict, or respond with 409.',
@@ -43,7 +44,6 @@ export const errorInRace: Rule<'error-in-race'> = {
     // Such a request takes other code than the writes of its endpoint.
     ...(occurrence.requests?.[0]?.isOfReader ? ['without a write'] : []),
   ],
-  isNote: ({ isOnPurpose }) => isOnPurpose,
   damage(occurrence) {
     const kind = deadlockIn(occurrence).length > 0 ? 'deadlock' : 'server error';
     return tablesOfError(occurrence).flatMap((table) => atEach(occurrence, { kind, ...(table && { table }) }));

@@ -4,7 +4,6 @@ import type { Rule } from './rule.ts';
 
 export const failedFirstUse: Rule<'failed-first-use'> = {
   check: 'serial-order',
-  consequence: 'crash',
   title: ({ race }) => `${race} fails a request over its set-up`,
   sentence: ({ sender, status }) =>
     `${senders[sender]} got ${status || 'a broken connection'}, although one after the other both succeed`,

@@ -3,7 +3,6 @@ import type { Rule } from './rule.ts';
 
 export const gaveUp: Rule<'gave-up'> = {
   check: 'keeps-trying',
-  consequence: 'crash',
   title: () => 'the application gives up when a starting dependency refuses its login',
   sentence: ({ failure }, sentenceOf) => sentenceOf(failure),
   cure: 'A starting server refuses logins. Try again after every failed attempt to connect, with a pause.',

@@ -1,4 +1,4 @@
-import type { HalfDone, Violation } from '../../cases/violation.ts';
+import type { HalfDone } from '../../cases/violation.ts';
 import { missingIn, namesOf, storedIn } from '../../instruments/effects/compare.ts';
 import { withPlaceholders } from '../../instruments/effects/names.ts';
 import { noiseIn } from '../../instruments/effects/noise.ts';
@@ -11,7 +11,6 @@ import type { Diagnosis, Rule } from './rule.ts';
 
 export const halfDone: Rule<'half-done'> = {
   check: 'all-or-nothing',
-  consequence: 'data',
   title: ({ who, what }) => `${who} fails halfway, and leaves its change of ${what} unfinished`,
   sentence: describeHalf,
   cure: 'Make these writes in one atomic step.',
@@ -21,8 +20,6 @@ export const halfDone: Rule<'half-done'> = {
     const { endpoint = operationsOf(occurrence).join(), path } = pairingOf(occurrence) ?? {};
     return `${endpoint} ${path}`;
   },
-  mayBeNoise: waysOfHalf,
-  isOfData: true,
   mayHeal: true,
 };
 
@@ -31,11 +28,6 @@ export function describeHalf({ left, mismatch, isLeftToJob }: HalfDone): string 
   const missing = missingIn(mismatch);
   const rest = missing === done ? 'it is incomplete' : `that of ${missing} is missing`;
   return `the request failed, the change of ${done} stays, and ${isLeftToJob ? 'its job never runs' : rest}`;
-}
-
-/** Either half may be noise: the one that is missing, or the one that stays and keeps no retry from its work. */
-export function waysOfHalf({ mismatch, left, retry, effect }: Violation<'half-done' | 'half-done-across-systems'>) {
-  return retry === 'blocked-retry' ? [mismatch] : [mismatch, effect?.left ?? { missing: [], extra: left }];
 }
 
 function diagnose(occurrence: Occurrence<'half-done'>, { who, what }: Phrases): Partial<Diagnosis> {

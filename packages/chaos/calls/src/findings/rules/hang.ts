@@ -5,7 +5,6 @@ import type { Rule } from './rule.ts';
 
 export const hang: Rule<'hang'> = {
   check: 'serves-again',
-  consequence: 'crash',
   title: ({ who, failure }) => `${who} never responds when ${failure}`,
   sentence: ({ sender }) => `${senders[sender]} got no response`,
   cure: 'Respond on every error path, and give each wait for a call, a lock or a connection a timeout.',

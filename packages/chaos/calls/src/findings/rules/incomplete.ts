@@ -8,7 +8,6 @@ import type { Diagnosis, Rule } from './rule.ts';
 
 export const incomplete: Rule<'incomplete'> = {
   check: 'all-or-nothing',
-  consequence: 'data',
   title: ({ who, what }) => `${who} reports success without its change of ${what}`,
   sentence: ({ mismatch }) => `the request was acknowledged without its whole effect on ${missingIn(mismatch)}`,
   cure: 'Stop at this error, and respond with 5xx. Report success only after the write has succeeded.',
@@ -18,7 +17,6 @@ export const incomplete: Rule<'incomplete'> = {
       ? laggingCount(what, `an ignored error in ${who}`)
       : (fixOfLateCommit(occurrence) ?? fixOfCalls(occurrence) ?? fixOfIgnoredError(occurrence)),
   traits: (occurrence) => [...traitsOfRows(occurrence), ...traitsOfStates(occurrence)],
-  isOfData: true,
   mayHeal: true,
 };
 

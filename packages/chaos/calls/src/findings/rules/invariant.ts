@@ -6,7 +6,6 @@ import type { Rule } from './rule.ts';
 
 export const invariant: Rule<'invariant'> = {
   check: 'invariant',
-  consequence: 'data',
   title: ({ race }) => `the invariant breaks in ${race}`,
   sentence: ({ summary }) => `the command of "invariant" ${summary}`,
   cure: 'Make the writes that the invariant relates in one atomic step.',

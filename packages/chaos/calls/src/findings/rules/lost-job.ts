@@ -8,7 +8,6 @@ import type { Diagnosis, Rule } from './rule.ts';
 
 export const lostJob: Rule<'lost-job'> = {
   check: 'all-or-nothing',
-  consequence: 'data',
   title: ({ who, what }) => `${who} reports success, and its job never writes ${what}`,
   sentence: ({ mismatch }) => `the request was acknowledged, and its job never finishes ${missingIn(mismatch)}`,
   cure: 'Store the job in the transaction of its data (an outbox), and remove it only when it is done. If a retry comes later, state promises.within.',

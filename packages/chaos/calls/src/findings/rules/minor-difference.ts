@@ -1,14 +1,12 @@
 import { traitsOf } from '@qflow/protocols';
 import { linesIn, subjectsOf } from '../../instruments/effects/compare.ts';
 import { commitsIn, fixOfCalls, spansServices } from '../fixes.ts';
-import { adviceToCompare } from '../ignoring.ts';
 import { isRace, type Occurrence, operationsOf } from '../occurrence.ts';
 import { traitsOfRows } from '../traits.ts';
 import type { Diagnosis, Rule } from './rule.ts';
 
 export const minorDifference: Rule<'minor-difference'> = {
   check: 'exact-state',
-  consequence: 'minor',
   title: ({ race, what }) => `${race} leaves a small difference in ${what}`,
   sentence: ({ mismatch }) => `no sound outcome has this state of ${subjectsOf(mismatch)}`,
   cure: 'If this data matters, write it in the transaction of the request.',
@@ -16,11 +14,9 @@ export const minorDifference: Rule<'minor-difference'> = {
     isRace(occurrence)
       ? { cure: 'If this data matters, check and write it in one step.' }
       : (fixOfCalls(occurrence) ?? fixByStore(occurrence)),
-  excuse: ({ excuse, mismatch }) => adviceToCompare(excuse, mismatch),
   // Each commit of one preparation leaves a little more.
   traits: (occurrence) =>
     occurrence.violation.excuse === 'retry' ? [...operationsOf(occurrence), 'retry'] : traitsOfRows(occurrence),
-  isOfData: true,
 };
 
 function fixByStore(occurrence: Occurrence<'minor-difference'>): Partial<Diagnosis> {

@@ -5,7 +5,6 @@ import { describeRead } from './wrong-read.ts';
 
 export const misleadingResponse: Rule<'misleading-response'> = {
   check: 'clean-responses',
-  consequence: 'minor',
   title: ({ failure }) => `a response misleads its client when ${failure}`,
   sentence: (violation) =>
     violation.sender === 'read'

@@ -4,7 +4,6 @@ import type { Rule } from './rule.ts';
 
 export const mixedRead: Rule<'mixed-read'> = {
   check: 'clean-responses',
-  consequence: 'minor',
   title: ({ subject }) => `${subject} mixes an old and a new state`,
   sentence: () => 'its response mixes the states before and after that request',
   cure: ONE_SNAPSHOT,

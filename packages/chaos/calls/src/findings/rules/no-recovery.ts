@@ -7,7 +7,6 @@ import { everyRetryGets } from './stuck-retry.ts';
 
 export const noRecovery: Rule<'no-recovery'> = {
   check: 'serves-again',
-  consequence: 'crash',
   title: ({ failure }) => `requests keep failing after ${failure}`,
   sentence({ sender, status, exchange }) {
     if (sender === 'retry') return everyRetryGets(status);

@@ -17,7 +17,6 @@ import type { Diagnosis, Rule } from './rule.ts';
 
 export const noSerialOrder: Rule<'no-serial-order'> = {
   check: 'serial-order',
-  consequence: 'data',
   title: ({ race, what }) => `${race} leaves a wrong state of ${what}`,
   sentence: ({ mismatch }) => `no serial order leaves this state of ${subjectsOf(mismatch)}`,
   cure: ONE_AT_A_TIME,
@@ -37,8 +36,6 @@ export const noSerialOrder: Rule<'no-serial-order'> = {
       };
     return { ...titleByDamage(occurrence, phrases), cure: adviceOnRace(occurrence, phrases.calls) };
   },
-  isNote: ({ isMerge }) => isMerge === true,
-  isOfData: true,
 };
 
 function titleByDamage(occurrence: Occurrence, { race, both, what }: Phrases): Partial<Diagnosis> {

@@ -5,7 +5,6 @@ import type { Rule } from './rule.ts';
 
 export const openTransaction: Rule<'open-transaction'> = {
   check: 'no-leaks',
-  consequence: 'leftover',
   title: ({ who }) => `${who} leaves a transaction open`,
   sentence: ({ last }) => `${last.from} leaves a transaction open on ${last.to}, after "${brief(last)}"`,
   cure: 'Roll back and release the connection on every path, as in a finally block.',

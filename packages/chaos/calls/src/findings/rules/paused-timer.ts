@@ -4,7 +4,6 @@ import type { Rule } from './rule.ts';
 
 export const pausedTimer: Rule<'paused-timer'> = {
   check: 'across-systems',
-  consequence: 'minor',
   title: ({ failure }) => `a timer waits for its own lease when ${failure}`,
   sentence: ({ lacking }) => `afterwards its own lease keeps the timer from "${brief(lacking)}"`,
   cure: 'The timer waits for its own lease to expire. Check that its work may pause for so long.',

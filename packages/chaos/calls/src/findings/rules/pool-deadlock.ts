@@ -4,7 +4,6 @@ import type { Rule } from './rule.ts';
 
 export const poolDeadlock: Rule<'pool-deadlock'> = {
   check: 'serves-again',
-  consequence: 'crash',
   title: ({ who, subject }) => `a burst of ${who} deadlocks the pool of ${subject}`,
   sentence: ({ waiting, subject }) =>
     `${waiting} requests each hold a connection to ${subject}, and wait for a second one`,

@@ -5,11 +5,9 @@ import type { Rule } from './rule.ts';
 
 export const possibleRedelivery: Rule<'possible-redelivery'> = {
   check: 'across-systems',
-  consequence: 'data',
   title: ({ who, what }) => `a second delivery to ${who} would change ${what} again`,
   sentence: ({ mismatch }) => `the second delivery changes ${subjectsOf(mismatch)}`,
   cure: INBOX,
-  excuse: ({ endpoint }) =>
+  hint: ({ endpoint }) =>
     `This request looks like a webhook, which its sender may deliver again. If no sender does, add this finding to "accept", or the endpoint ${quoted(endpoint)} to "skip".`,
-  isOfData: true,
 };

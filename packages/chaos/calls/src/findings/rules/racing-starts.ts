@@ -5,7 +5,6 @@ import type { Rule } from './rule.ts';
 
 export const racingStarts: Rule<'racing-starts'> = {
   check: 'starts-together',
-  consequence: 'crash',
   title: () => 'two instances cannot make their first start at once',
   sentence: ({ error, exchange, mismatch }) =>
     error ??

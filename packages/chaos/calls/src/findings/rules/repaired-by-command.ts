@@ -2,7 +2,6 @@ import type { Rule } from './rule.ts';
 
 export const repairedByCommand: Rule<'repaired-by-command'> = {
   check: 'across-systems',
-  consequence: 'minor',
   title: ({ race, what }) => `${race} leaves a wrong state of ${what} until a command runs`,
   sentence: ({ failure, command }, sentenceOf) => `${sentenceOf(failure)}, until ${command} runs`,
   cure: 'Check that the command runs often enough for this state to be harmless until then.',

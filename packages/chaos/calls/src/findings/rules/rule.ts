@@ -1,6 +1,4 @@
-import type { Consequence } from '@qflow/core';
 import type { RuleName, Violation } from '../../cases/violation.ts';
-import type { Mismatch } from '../../instruments/effects/compare.ts';
 import type { CheckName } from '../check-table.ts';
 import type { Occurrence } from '../occurrence.ts';
 import type { Phrases } from '../phrases.ts';
@@ -8,12 +6,10 @@ import type { Piece } from '../pieces.ts';
 
 export interface Diagnosis {
   readonly title: string;
-  /** The level of a finding follows from it. */
-  readonly consequence: Consequence;
   readonly cure: string;
 }
 
-/** One way in which a case can go wrong. `Evidence` in `violation.ts` has the data that an oracle gives it. */
+/** The words and the id of one way in which a case can go wrong. `Evidence` in `violation.ts` has its data, and `judge/` its level. */
 export interface Rule<Name extends RuleName = RuleName> extends Omit<Diagnosis, 'title'> {
   readonly check: CheckName;
   title(phrases: Phrases): string;
@@ -28,8 +24,8 @@ export interface Rule<Name extends RuleName = RuleName> extends Omit<Diagnosis, 
   ofCommand?(phrases: Phrases): Partial<Diagnosis> & { readonly sentence: string };
   /** In place of `cure`, for a task or a function. No client reads a status there. */
   readonly cureOfCall?: string;
-  /** The reason why it is a note, or may be no bug, with the line of the configuration that changes this. */
-  excuse?(violation: Violation<Name>): string;
+  /** The reason why this failure may be no bug, with the line of the configuration that then applies. */
+  hint?(violation: Violation<Name>): string;
   /** Findings that share it are shown as one, even on different lines. */
   cause?(occurrence: Occurrence<Name>): string | undefined;
 
@@ -38,12 +34,6 @@ export interface Rule<Name extends RuleName = RuleName> extends Omit<Diagnosis, 
   /** Beside the rows that differ. Baseline files hold it. Default: the name of the rule at each endpoint. */
   damage?(occurrence: Occurrence<Name>): readonly Piece[];
 
-  /** Whether this violation has done no damage, although others of the rule do. */
-  isNote?(violation: Violation<Name>): boolean;
-  /** It only tells how the stored data differs. */
-  readonly isOfData?: true;
-  /** The violation is noise if one of these holds nothing else. Default: the mismatch of a rule with `isOfData`. */
-  mayBeNoise?(violation: Violation<Name>): readonly Mismatch[];
   /** An expiry or a retry may put it right, although no call was seen while the application was idle. */
   readonly mayHeal?: true;
   /** The application is restarted after it, or the next case would fail too. */

@@ -6,7 +6,6 @@ import type { Rule } from './rule.ts';
 
 export const singleUseCommand: Rule<'single-use-command'> = {
   check: 'runs-twice',
-  consequence: 'minor',
   title: () => 'a command of "before" cannot run twice',
   sentence: describeSecondStart,
   cure: 'If deployments run this command, make it skip the work that is done already.',

@@ -11,7 +11,6 @@ const faultedName = (occurrence: Occurrence): string => requestIn(occurrence, fa
 
 export const staleRead: Rule<'stale-read'> = {
   check: 'correct-reads',
-  consequence: 'data',
   title: ({ who }) => `a read shows old data after ${who}`,
   sentence(violation) {
     const { after, mismatch } = violation;
@@ -40,6 +39,5 @@ export const staleRead: Rule<'stale-read'> = {
     { ...pieceOf(occurrence), endpoint: faultedName(occurrence) },
     ...atEach(occurrence, pieceOf(occurrence)),
   ],
-  isOfData: true,
   mayHeal: true,
 };

@@ -4,7 +4,6 @@ import type { Rule } from './rule.ts';
 
 export const stalledWork: Rule<'stalled-work'> = {
   check: 'across-systems',
-  consequence: 'minor',
   title: ({ subject }) => `other work stalls while ${subject} does not answer`,
   sentence: ({ stalled }) => `"${brief(stalled)}" of another request waits until that call ends`,
   cure: 'Give this call a timeout, and keep other work out of the queue or the lock in which it waits.',

@@ -8,7 +8,6 @@ export const everyRetryGets = (status?: number): string => `every retry gets ${s
 
 export const stuckRetry: Rule<'stuck-retry'> = {
   check: 'retry-completes',
-  consequence: 'data',
   title: ({ who, what }) => `a retry of ${who} never finishes its work on ${what}`,
   sentence: ({ status, subject, refused }) =>
     status === undefined
@@ -21,7 +20,6 @@ export const stuckRetry: Rule<'stuck-retry'> = {
     title: `${who} never finishes its work on ${what} after a fault`,
     cure: 'Mark a row as done only after its work, and let claims and locks expire. If they do, shorten that time for the test, and state promises.within.',
   }),
-  mayBeNoise: ({ status, mismatch }) => (status === undefined ? [mismatch] : []),
   mayHeal: true,
 };
 

@@ -4,7 +4,6 @@ import type { Rule } from './rule.ts';
 
 export const tornRead: Rule<'torn-read'> = {
   check: 'correct-reads',
-  consequence: 'data',
   title: ({ subject }) => `${subject} computes a number from two snapshots`,
   sentence: () => 'its response has a number that is right neither before nor after that request',
   cure: ONE_SNAPSHOT,

@@ -4,7 +4,6 @@ import type { Rule } from './rule.ts';
 
 export const unsortedLocks: Rule<'unsorted-locks'> = {
   check: 'clean-responses',
-  consequence: 'minor',
   title: ({ who, subject }) => `${who} locks several rows of ${subject} in an order that nothing sorts`,
   sentence: ({ lock, source }) =>
     `one transaction repeats "${brief(lock)}" in the order of its rows of ${source}, so two with the same rows in another order would deadlock`,

@@ -5,12 +5,10 @@ import type { Rule } from './rule.ts';
 
 export const unsortedStatement: Rule<'unsorted-statement'> = {
   check: 'clean-responses',
-  consequence: 'minor',
   title: ({ subject }) =>
     `one statement locks several rows of ${subject} in no fixed order, and can deadlock with itself`,
   sentence: ({ statement }) => `the two runs of "${brief(statement)}" deadlocked`,
   cure: curesOfDeadlock.stored,
-  excuse: () => 'Only a note, since it needs other writes that move rows between the starts of the two statements.',
   // Only the first endpoint that sends the statement gets its case.
   traits: ({ violation }) => [violation.subject, violation.statement.shape],
   damage: (occurrence) => [pieceOf(occurrence, { table: occurrence.violation.subject })],

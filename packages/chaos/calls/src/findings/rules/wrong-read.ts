@@ -6,7 +6,6 @@ import type { Rule } from './rule.ts';
 
 export const wrongRead: Rule<'wrong-read'> = {
   check: 'correct-reads',
-  consequence: 'data',
   title: ({ who, failure }) => `${who} gives a wrong answer when ${failure}`,
   sentence: describeRead,
   cure: 'Respond with 503 when a query fails. Keep 404 and empty results for a query that has succeeded.',

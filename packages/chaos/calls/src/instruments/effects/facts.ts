@@ -2,6 +2,7 @@ import { type CallProtocol, groupsOf } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
 import { KEYLESS, type RowTraits } from '@qflow/protocols/readers';
 import { type Change, type ForeignKey, lastRowOf } from '../state/stores.ts';
+import { keysOf } from './amounts.ts';
 import { type Fields, fieldsOf, isEarlier, labelsIn, type Names, spellingsIn, withLabels } from './fields.ts';
 import { firstTimeIn, idToken, stepOfTime, uuidsIn, withoutTimes } from './generated.ts';
 import type { Status } from './status.ts';
@@ -24,7 +25,10 @@ export interface Fact extends RowTraits {
   readonly times?: () => ReadonlyMap<string, readonly number[]>;
   /** Of a changed row: those that differ. A number or a time also has its step, under its path with `STEP`. */
   readonly fields: Fields;
+  /** The whole of a changed or removed row, as it was. */
   readonly before?: Fields;
+  /** The numbers in its key and in its foreign keys. */
+  readonly keys?: readonly string[];
   readonly spellings?: ReturnType<typeof spellingsIn>;
   /** Of a read: the tables and keys that it has queried. */
   readonly touches?: readonly string[];
@@ -83,7 +87,8 @@ export function factsOf(
     }
     return fields;
   }
-  return withKeylessUpdates(changes).flatMap(({ service, protocol, table, key, before, after, ...traits }): Fact[] => {
+  return withKeylessUpdates(changes).flatMap((change): Fact[] => {
+    const { service, protocol, table, key, before, after, references, ...traits } = change;
     const last = lastRowOf({ before, after });
     // A late job of an earlier case is not the doing of this one.
     if ((before === undefined || after === undefined) && isEarlier(last, nameOf)) return [];
@@ -93,6 +98,7 @@ export function factsOf(
       subject: table,
       row,
       ...traits,
+      keys: traitsOf(protocol).effect === 'stores' ? keysOf(change) : [],
       spellings: traitsOf(protocol).hasTransactions ? spellingsIn(last) : undefined,
       ...(after !== undefined && { times: newTimesOf(before, after, names) }),
     };
@@ -102,7 +108,7 @@ export function factsOf(
     }
     const old = fieldsOf(before, names);
     const owner = [...new Set(labelsIn([...old.values()].join()))].sort().join(' ');
-    if (after === undefined) return [{ kind: 'removed', owner, fields: new Map(), ...base }];
+    if (after === undefined) return [{ kind: 'removed', owner, fields: new Map(), before: old, ...base }];
     return [
       { kind: 'changed', owner, fields: changedFields(old, written(service, table, after)), before: old, ...base },
     ];

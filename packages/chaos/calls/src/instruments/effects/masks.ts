@@ -15,6 +15,10 @@ export interface Line {
   readonly isLogged?: boolean;
   /** The paths of its fields that are stamps. */
   readonly stamps?: readonly string[];
+  /** Its row is a login session. */
+  readonly isSession?: boolean;
+  /** The paths of its fields that count every request. */
+  readonly counts?: readonly string[];
 }
 
 type Values = readonly string[];

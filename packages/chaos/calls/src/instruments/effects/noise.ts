@@ -9,6 +9,10 @@ export interface Noise {
   readonly stamps: readonly { readonly table: string; readonly column?: string }[];
   /** The tables of change logs. */
   readonly logs: readonly string[];
+  /** The tables of login sessions. */
+  readonly sessions?: readonly string[];
+  /** The columns that most endpoints raise by one, as a rate limiter does. */
+  readonly counts?: readonly { readonly table: string; readonly column: string }[];
   /** The tables in which an endpoint changes older rows. None of them can be a log. */
   readonly edited: readonly string[];
 }
@@ -19,15 +23,20 @@ export const isStamp = ({ stamps }: Noise, table: string, column: string): boole
   stamps.some((one) => isSameTable(one.table, table) && (one.column ?? column) === column);
 
 /** @param compared the description's `compare`, which is never noise */
-export function withNoiseMarked(line: Line, noise: Noise, compared: readonly string[]): Line {
-  const { fact, fields } = line;
-  if (fact.store === undefined || fact.kind === 'removed') return line;
+export function withNoiseMarked(given: Line, noise: Noise, compared: readonly string[]): Line {
+  const { fact, fields } = given;
+  if (fact.store === undefined) return given;
   const table = tableOf(fact);
   const paths = [...fields.keys()];
-  if (['', ...paths].some((path) => isListed(compared, fact, path))) return line;
+  if (['', ...paths].some((path) => isListed(compared, fact, path))) return given;
+  const line = isAmong(table, noise.sessions ?? []) ? { ...given, isSession: true } : given;
+  if (fact.kind === 'removed') return line;
   if (isAmong(table, noise.logs)) return { ...line, isLogged: true };
   const stamps = paths.filter((path) => isStamp(noise, table, columnName(path)));
-  return stamps.length === 0 ? line : { ...line, stamps };
+  const counts = paths.filter((path) =>
+    noise.counts?.some((one) => isSameTable(one.table, table) && one.column === path),
+  );
+  return { ...line, ...(stamps.length > 0 && { stamps }), ...(counts.length > 0 && { counts }) };
 }
 
 /** Of one row that differs. */

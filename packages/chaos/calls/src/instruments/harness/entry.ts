@@ -146,6 +146,8 @@ export interface Reply extends Status {
   readonly isDropped?: boolean;
   /** The response hands out a token or a cookie. */
   readonly hasToken?: boolean | undefined;
+  /** The beginning of a successful response that is no JSON. It is not masked, so results never hold it. */
+  readonly page?: string | undefined;
   /** The application has raised an error after it had sent this response. Only the adapter of a test can tell. */
   readonly hasFailedAfterwards?: boolean;
   /** Of a paused test: those since its last rewind. */

@@ -1,9 +1,8 @@
 import { type Fact, STEP } from '../effects/facts.ts';
-import { Grader, type Grounds } from '../effects/grader.ts';
 import { type Line, Masks } from '../effects/masks.ts';
 import { columnName } from '../effects/names.ts';
 import { type Noise, withNoiseMarked } from '../effects/noise.ts';
-import { isWrittenBy } from '../effects/roles.ts';
+import type { Roles } from '../effects/roles.ts';
 import { isError } from '../effects/status.ts';
 import { type Call, commonTo } from '../trace/call.ts';
 import { type Entry, isAwaited, isRecordedWrite, NotServed, type Reply, type Scenario } from './entry.ts';
@@ -97,17 +96,18 @@ export class Sampler {
     return Execution.begin(this.#instruments, scenario, () => this.sendsReads(scenario));
   }
 
-  readonly graderFor = (grounds: Grounds): Grader => {
+  /** As far as the runs have shown them by now. */
+  get roles(): Roles {
     const { recorder, stores, application } = this.#instruments;
-    return new Grader({
-      compared: application.requests.compare ?? [],
+    const { compare = [], messages = [] } = application.requests;
+    return {
+      compared: compare,
+      messages,
       hasDatabase: stores.hasDatabase,
       isOfQuery: this.#isOfQuery,
-      isOfRequest: (fact) =>
-        recorder.durableCalls.some((call) => (!call.isOfJob || call.http !== undefined) && isWrittenBy(fact, call)),
-      ...grounds,
-    });
-  };
+      writes: recorder.durableCalls.filter((call) => !call.isOfJob || call.http !== undefined),
+    };
+  }
 
   async reference(scenario: Scenario, order: readonly number[], times: number): Promise<Reference> {
     const reference = { scenario, order, samples: [] };

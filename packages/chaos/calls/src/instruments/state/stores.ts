@@ -18,6 +18,8 @@ import { isStartedByRun, protocolOf, storeUrlOf, trafficOf } from './dependencie
 export interface Change extends RowChange {
   readonly service: string;
   readonly protocol: CallProtocol;
+  /** The columns of its table that are foreign keys. */
+  readonly references?: readonly string[];
 }
 
 /** The row after its change, or else the removed row. Each change has one of the two. */
@@ -62,6 +64,8 @@ export class Stores {
   readonly #cluster: Cluster;
   readonly #open: OpenStore;
   #sources: Source[] = [];
+  /** The foreign keys by their service and their table. */
+  #references = new Map<string, ForeignKey[]>();
   /** The services that are not ignored, while the stores are open. */
   #compared: readonly Service[] = [];
   readonly #callersOfStores = new Set<string>();
@@ -124,6 +128,7 @@ export class Stores {
       })),
     );
     this.foreignKeys = keys.flat();
+    this.#references = Map.groupBy(this.foreignKeys, ({ service, table }) => `${service} ${table}`);
   }
 
   onReplaced(name: string): void {
@@ -169,10 +174,12 @@ export class Stores {
   /** The net changes since `mark`. */
   async changes(): Promise<readonly Change[]> {
     await this.#each((store) => store.refresh());
-    return this.#sources.flatMap(({ service, protocol, mirror }) =>
-      mirror
-        .changes()
-        .map((change) => ({ service: service.name, protocol, ...change, table: this.#nameOf(change.table, protocol) })),
+    return this.#sources.flatMap(({ service: { name: service }, protocol, mirror }) =>
+      mirror.changes().map((change) => {
+        const table = this.#nameOf(change.table, protocol);
+        const references = this.#references.get(`${service} ${table}`)?.map(({ column }) => column);
+        return { service, protocol, ...change, table, ...(references && { references }) };
+      }),
     );
   }
 

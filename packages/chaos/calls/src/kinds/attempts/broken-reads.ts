@@ -1,14 +1,14 @@
 import { type Attempt, NOTHING } from '../../cases/case.ts';
-import { brokenReadIn, compared, storedDifferences, type Violation } from '../../cases/violation.ts';
-import { onlyWarns } from '../../findings/policy.ts';
+import { brokenReadIn, storedDifferences, type Violation } from '../../cases/violation.ts';
 import { rules } from '../../findings/rules/catalogue.ts';
-import { factOf, linesIn, type Mismatch, mismatchOf, pathsIn, storedIn } from '../../instruments/effects/compare.ts';
-import { allPairsIn, type Graded } from '../../instruments/effects/grader.ts';
+import { factOf, pathsIn } from '../../instruments/effects/compare.ts';
 import { isError } from '../../instruments/effects/status.ts';
 import type { Read, Scenario } from '../../instruments/harness/entry.ts';
 import type { Execution } from '../../instruments/harness/execution.ts';
 import { readsOf } from '../../instruments/harness/reads.ts';
 import { isAmong } from '../../instruments/trace/call.ts';
+import { followedUp } from '../../judge/judge.ts';
+import { onlyWarns } from '../../judge/levels.ts';
 import { type Context, once } from './context.ts';
 
 /** The reads that query a changed table come first. */
@@ -22,8 +22,10 @@ interface Repeat {
   disturb(execution: Execution): Promise<object | null>;
 }
 
+type BrokenRead = NonNullable<Violation['brokenRead']>;
+
 /** By the kind of leftover, since many cases leave the same. */
-const resultsOf = once(() => new Map<string, Violation['brokenRead']>());
+const resultsOf = once(() => new Map<string, BrokenRead | undefined>());
 
 /**
  * Sends all recorded reads after a case that has left other data. One that then fails makes a failure of any warning.
@@ -48,22 +50,16 @@ export async function withBrokenReads(
   );
   // A read that has had no time to recover must not decide a whole attempt.
   const key = context.verifier.isBrief && !results.has(leftover) ? `brief ${leftover}` : leftover;
-  const failure = onlyWarns(violation.rule) ? failureFrom(violation) : violation;
+  const withRead = (read: BrokenRead) => followedUp(violation, { end: 'broken-read', read });
   if (!results.has(key))
     await context.verifier.checked(async () => {
-      results.set(key, await findBrokenRead(context, failure, repeat));
+      results.set(key, await findBrokenRead(context, violation, repeat, withRead));
       return NOTHING;
     }, true)();
   const brokenRead = results.get(key);
   if (brokenRead === undefined) return attempt;
-  const warnings = violations.filter(({ rule }) => onlyWarns(rule));
-  return {
-    ...attempt,
-    violations: [
-      { ...failure, brokenRead, isRaisedByRead: failure !== violation },
-      ...violations.filter((one) => one !== violation && !warnings.includes(one)),
-    ],
-  };
+  const others = violations.filter((one) => one !== violation && !onlyWarns(one));
+  return { ...attempt, violations: [withRead(brokenRead), ...others] };
 }
 
 function hasUnsentReads({ subject: { allReads = [] }, sampler }: Context, { scenario }: Repeat): boolean {
@@ -71,18 +67,12 @@ function hasUnsentReads({ subject: { allReads = [] }, sampler }: Context, { scen
   return allReads.some(({ address }) => address === undefined || !sent.includes(address));
 }
 
-/** As the oracles would have judged with that read among theirs. */
-function failureFrom({ effect, comparedWith }: Violation): Violation {
-  if (effect === undefined) throw new TypeError('a read breaks only over an effect');
-  const { after, differences, left } = effect;
-  const gravest = (graded: Graded): Mismatch =>
-    storedIn(linesIn(graded)).length > 0 ? graded : mismatchOf(allPairsIn(graded));
-  const evidence = { effect, ...compared(gravest(differences), after === 'race' ? comparedWith : undefined) };
-  if (left !== undefined) return { rule: 'half-done', left: gravest(left).extra, isLeftToJob: false, ...evidence };
-  return { rule: after === 'race' ? 'no-serial-order' : 'incomplete', ...evidence };
-}
-
-async function findBrokenRead(context: Context, failure: Violation, { scenario, orders, disturb }: Repeat) {
+async function findBrokenRead(
+  context: Context,
+  violation: Violation,
+  { scenario, orders, disturb }: Repeat,
+  withRead: (read: BrokenRead) => Violation,
+) {
   const { sampler, requester, processes, verifier, subject, log } = context;
   async function failing(reads: readonly Read[]) {
     const found = new Map<Read, number>();
@@ -95,7 +85,7 @@ async function findBrokenRead(context: Context, failure: Violation, { scenario, 
   }
   const isDisturbed = async () => (await disturb(await sampler.begin(scenario))) !== null;
 
-  const tables = storedDifferences(failure).map((pair) => factOf(pair).subject);
+  const tables = storedDifferences(violation).map((pair) => factOf(pair).subject);
   const isFar = ({ touches = [] }: Read): number => Number(!tables.some((table) => isAmong(table, touches)));
   const all = subject.allReads!.toSorted((one, other) => isFar(one) - isFar(other));
   if (all.length > MOST_READS)
@@ -114,11 +104,7 @@ async function findBrokenRead(context: Context, failure: Violation, { scenario, 
   }
   if (suspects.length === 0 || !(await isDisturbed())) return undefined;
   const [broken] = await verifier.untilRight(async () =>
-    [...(await failing(suspects))].map(([{ name }, status]) => ({
-      ...failure,
-      subject: name,
-      brokenRead: { name, status },
-    })),
+    [...(await failing(suspects))].map(([{ name }, status]) => ({ ...withRead({ name, status }), subject: name })),
   );
   return broken?.brokenRead;
 }

@@ -2,6 +2,7 @@ import type { TracedCall } from '@qflow/core';
 import type { Violation } from '../../cases/violation.ts';
 import type { Instruments } from '../../instruments/harness/instruments.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
+import { judgeSymptoms } from '../../judge/judge.ts';
 
 /** Finds transactions and locks that outlive their requests. */
 export class Leaks {
@@ -26,13 +27,14 @@ export class Leaks {
   async find(): Promise<readonly Violation[]> {
     const { recorder, stores } = this.#context;
     const [last] = await this.#idleTransactions();
-    if (last !== undefined) return [{ rule: 'open-transaction', subject: recorder.serviceOf(last.from).name, last }];
+    if (last !== undefined)
+      return judgeSymptoms({ rule: 'open-transaction', subject: recorder.serviceOf(last.from).name, last });
     const areReleased = await recorder.until(
       'leak',
       async () => (await stores.sessionLocks()) <= this.#usualLocks,
       WAITS.leak.ms,
     );
-    return areReleased ? [] : [{ rule: 'held-lock', subject: 'an advisory lock' }];
+    return judgeSymptoms(!areReleased && { rule: 'held-lock', subject: 'an advisory lock' });
   }
 
   async #idleTransactions(): Promise<readonly TracedCall[]> {

@@ -2,6 +2,7 @@ import type { Attempt, Rerun, RerunOptions } from '../../cases/case.ts';
 import type { Execution } from '../../instruments/harness/execution.ts';
 import { firstSampleOf, type Reference } from '../../instruments/harness/sampler.ts';
 import type { Context } from './context.ts';
+import { graderIn } from './judged.ts';
 import { tentatively } from './tentatively.ts';
 
 /**
@@ -19,7 +20,7 @@ export function rerunOf(
     const usual = sampler.effectOf(reference);
     return (
       firstSampleOf(reference).replies.every((reply, lane) => reply?.code === replies[lane]?.code) &&
-      sampler.graderFor({ after: 'race', outcomes: [usual] }).matches(usual, sampler.linesOf(facts))
+      graderIn(context, { after: 'race', outcomes: [usual] }).matches(usual, sampler.linesOf(facts))
     );
   }
 

@@ -1,6 +1,5 @@
 import type { Case } from '../../cases/case.ts';
 import { causeOf, type Violation } from '../../cases/violation.ts';
-import { isFailure } from '../../findings/policy.ts';
 import { rules } from '../../findings/rules/catalogue.ts';
 import { factOf, isStored, type LinePair, pairsIn } from '../../instruments/effects/compare.ts';
 import { nameOfFact } from '../../instruments/effects/facts.ts';
@@ -8,6 +7,8 @@ import { titleOfCommand } from '../../instruments/harness/commands.ts';
 import type { Origin } from '../../instruments/harness/entry.ts';
 import type { Instruments } from '../../instruments/harness/instruments.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
+import { followedUp } from '../../judge/judge.ts';
+import { isFailure } from '../../judge/levels.ts';
 
 type Look = () => Promise<readonly Violation[]>;
 
@@ -17,12 +18,8 @@ const rowsIn = ({ effect, mismatch }: Violation): readonly LinePair[] =>
   mismatch === undefined ? [] : pairsIn(effect?.left ?? mismatch).filter(isStored);
 const rowOf = (pair: LinePair): string => `${nameOfFact(factOf(pair))} ${factOf(pair).owner} ${factOf(pair).row}`;
 
-const repaired = (failure: Violation, command: string): Violation => ({
-  rule: 'repaired-by-command',
-  subject: failure.subject,
-  failure,
-  command: titleOfCommand(command),
-});
+const repaired = (failure: Violation, command: string): Violation =>
+  followedUp(failure, { end: 'repaired', command: titleOfCommand(command) });
 
 /** A sweep also changes or removes older rows, which the case has never touched. Those are no damage of the case. */
 function isRepaired(before: readonly Violation[], after: readonly Violation[]): boolean {

@@ -7,11 +7,23 @@ import { exchangeOf, NotServed } from '../../instruments/harness/entry.ts';
 import { callsOf, type Reference, type Sampling } from '../../instruments/harness/sampler.ts';
 import { meets } from '../../instruments/trace/timers.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
+import { judgeSymptoms } from '../../judge/judge.ts';
 import type { Budget } from './budget.ts';
+import { graderIn } from './judged.ts';
 import { Leaks } from './leaks.ts';
 import { Sweeps } from './sweeps.ts';
 
 type Given = Sampling & { readonly budget: Budget };
+
+interface Patience {
+  /** A half-done request gets no more time than a known cause. The caller must not fail the case on it. */
+  readonly isBrief?: boolean;
+  /** Whether work may still follow a look that has shown these violations. It then gets the time of a late job. */
+  awaits?(violations: readonly Violation[]): boolean;
+}
+
+/** Only its rule and its subject count, for the length of a wait. */
+const LATE_JOB = { rule: 'late-job', subject: '', mismatch: { missing: [], extra: [] }, comparedWith: '' } as const;
 
 /** Gives the application time to put things right, and applies the rules that hold after every case. */
 export class Verifier {
@@ -72,11 +84,11 @@ export class Verifier {
     }
   }
 
-  /**
-   * Looks until there is no violation, or the time for repairs is over.
-   * @param isBrief a half-done request gets no more time than a known cause. The caller must not fail the case on it
-   */
-  async untilRight(look: () => Promise<readonly Violation[]>, isBrief = false): Promise<readonly Violation[]> {
+  /** Looks until there is no violation, or the time for repairs is over. */
+  async untilRight(
+    look: () => Promise<readonly Violation[]>,
+    { isBrief = false, awaits }: Patience = {},
+  ): Promise<readonly Violation[]> {
     const { recorder, processes } = this.#context;
     await processes.revive();
     const beganMs = recorder.nowMs;
@@ -88,7 +100,8 @@ export class Verifier {
     ) {
       const waitedMs = recorder.nowMs - beganMs;
       const { length: calls } = recorder.trace;
-      const violations = await look();
+      const found = await look();
+      const violations = awaits?.(found) ? [LATE_JOB] : found;
       if (violations.length === 0) this.#slowestRepairMs = Math.max(this.#slowestRepairMs, waitedMs);
       const limitMs = Math.max(0, ...violations.map((violation) => this.#limitMs(violation, isCutShort(violation))));
       const isWhole = waitedMs >= limitMs || (await this.#isPastRepair(violations, limitMs, calls));
@@ -98,8 +111,8 @@ export class Verifier {
         for (const violation of violations) if (!isWhole || !isCutShort(violation)) causes.add(causeOf(violation));
         this.#hasLeftHalfDone ||=
           isWhole && limitMs > WAITS.repair.leastMs && violations.some(({ rule }) => rule === 'half-done');
-        await this.#sweeps.afterWait(violations, look, waitedMs);
-        return violations;
+        await this.#sweeps.afterWait(found, look, waitedMs);
+        return found;
       }
       recorder.tellWait(
         'the application to put a wrong state right (promises.within)',
@@ -147,7 +160,7 @@ export class Verifier {
       violations.splice(
         0,
         Infinity,
-        { rule: 'foreign-read', subject },
+        ...judgeSymptoms({ rule: 'foreign-read', subject }),
         ...violations.filter(({ rule }) => rules[rule].check !== 'correct-reads'),
       );
     const needsRestart = (): boolean => violations.some(({ rule }) => rules[rule].needsRestart);
@@ -156,7 +169,7 @@ export class Verifier {
     const mayBeBroken = !sandbox?.forks && (mayBreakService || violations.length > 0);
     if (!needsRestart() && mayBeBroken) violations.push(...(await this.#plainRequest()));
     for (const { event, how, error } of (await processes.newExits()).slice(0, 1))
-      violations.unshift({ rule: 'crash', subject: event.node, exit: event, how, error });
+      violations.unshift(...judgeSymptoms({ rule: 'crash', subject: event.node, exit: event, how, error }));
     if ((breach.length > 0 && this.#invariantBreaches === 1) || violations.some(({ rule }) => rules[rule].needsNewData))
       await this.startAnew();
     else if (needsRestart()) await this.#restart();
@@ -174,14 +187,13 @@ export class Verifier {
         if (reply.outcome !== 'accepted') throw new NotServed(reply);
         await execution.rest();
         const whole = sampler.effectOf(this.#plain);
-        const mismatch = sampler
-          .graderFor({ after: 'fault', outcomes: [whole] })
-          .grade(whole, sampler.linesOf(await execution.observeStores()));
-        if (storedIn(mismatch.missing).length === 0) return [];
-        return [{ rule: 'no-recovery', ...compared(mismatch), subject, sender: 'plain' }];
+        const grader = graderIn(this.#context, { after: 'fault', outcomes: [whole] });
+        const mismatch = grader.grade(whole, sampler.linesOf(await execution.observeStores()));
+        const lacksRows = storedIn(mismatch.missing).length > 0;
+        return judgeSymptoms(lacksRows && { rule: 'no-recovery', ...compared(mismatch), subject, sender: 'plain' });
       } catch (thrown) {
         if (!(thrown instanceof NotServed)) throw thrown;
-        return [{ rule: 'no-recovery', subject, sender: 'plain', exchange: exchangeOf(thrown.reply) }];
+        return judgeSymptoms({ rule: 'no-recovery', subject, sender: 'plain', exchange: exchangeOf(thrown.reply) });
       }
     });
   }
@@ -193,7 +205,7 @@ export class Verifier {
     async function look(): Promise<readonly Violation[]> {
       const { code, summary } = await runInvariant(application, run.cluster);
       if (code === null) throw new Error(`the command of "invariant" ${summary}`);
-      return code === 0 ? [] : [{ rule: 'invariant', subject: 'the command', summary }];
+      return judgeSymptoms(code !== 0 && { rule: 'invariant', subject: 'the command', summary });
     }
     const violations = await this.#sweeps.excuseInPlace(await this.untilRight(look), look);
     this.#invariantBreaches = violations[0]?.rule === 'invariant' ? this.#invariantBreaches + 1 : 0;

@@ -9,9 +9,10 @@ import { storesOf } from '../../instruments/rewind/stores.ts';
 import type { Change } from '../../instruments/state/stores.ts';
 import { brief, type Call, isSameTable, plainTable } from '../../instruments/trace/call.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
+import { judge } from '../../judge/judge.ts';
+import { endsOf, lanesOf } from '../../judge/record.ts';
 import type { Context } from '../attempts/context.ts';
 import { caseRequest } from '../attempts/request.ts';
-import { judgeStatuses } from '../races/errors.ts';
 import { retryAfterRace } from '../races/retries.ts';
 
 // Shows a deadlock inside one statement. Without help, two such statements meet once in hundreds of tries.
@@ -176,7 +177,7 @@ async function meet(
   recorder.touch();
   await execution.rest();
   const steps = stepsOf(context, execution, meeting, { stopped, before, releasedNs }, remark);
-  return judge(execution, meeting, [...steps, ...(await retryAfterRace(context, execution))], remark);
+  return attemptOf(execution, meeting, [...steps, ...(await retryAfterRace(context, execution))], remark);
 }
 
 interface Course {
@@ -210,7 +211,7 @@ function stepsOf(
   ];
 }
 
-function judge(execution: Execution, meeting: Meeting, steps: readonly Step[], remark: string): Attempt {
+function attemptOf(execution: Execution, meeting: Meeting, steps: readonly Step[], remark: string): Attempt {
   const { scenario, statement, held } = meeting;
   const victim = steps.find(({ call }) => call?.error === 'deadlock');
   const expected = {
@@ -218,12 +219,15 @@ function judge(execution: Execution, meeting: Meeting, steps: readonly Step[], r
     endings: [],
     contested: tableOf(statement),
   };
+  const replies = endsOf(execution.replies);
   const isOfVictim = (violation: Violation): boolean =>
     violation.rule === 'error-in-race' && victim !== undefined && violation.sender === LETTERS[victim.lane];
   const names = meeting.names.map((name, lane) => `${LETTERS[lane]} (${name})`);
   return {
     event: `${remark}, and ${names[held]} waited inside "${brief(statement)}" while ${names[1 - held]} ran`,
-    violations: judgeStatuses(execution, expected, steps).filter(isOfVictim),
+    violations: judge({ of: 'responses', replies, expected, lanes: lanesOf(scenario.entries, steps) }).filter(
+      isOfVictim,
+    ),
     lanes: meeting.names.map((name, lane) => `${LETTERS[lane]}: ${name}`),
     steps,
   };

@@ -5,6 +5,7 @@ import { jsonIn } from '../../instruments/http/message.ts';
 import type { Change } from '../../instruments/state/stores.ts';
 import { hasData } from '../../instruments/trace/call.ts';
 import { once } from '../attempts/context.ts';
+import { graderIn } from '../attempts/judged.ts';
 
 export interface Habits {
   /** Those that a run without a fault leaves too, such as the date of the next bill. */
@@ -37,7 +38,7 @@ export const habitsOf = once(async ({ sampler, plain, stores, recorder }): Promi
   await (await execution.fromNow()).complete();
   const first = storedIn(sampler.effectOf(plain));
   const second = sampler.linesOf(await execution.observeStores());
-  const grader = sampler.graderFor({ after: 'fault', outcomes: [] });
+  const grader = graderIn({ sampler }, { after: 'fault', outcomes: [] });
   const columnsIn = (lines: readonly Line[], { name }: Line) =>
     lines.flatMap((one) => (one.name === name ? [...one.fields.keys()].sort().join() : []));
   const isOfEachRun = (line: Line): boolean =>

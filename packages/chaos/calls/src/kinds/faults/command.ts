@@ -1,40 +1,23 @@
 import type { CaseStep } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
 import type { Attempt } from '../../cases/case.ts';
-import { compared, minorIn, minorViolation, type Violation } from '../../cases/violation.ts';
-import { linesIn, pairsIn, storedIn } from '../../instruments/effects/compare.ts';
+import type { Violation } from '../../cases/violation.ts';
+import { linesIn, storedIn } from '../../instruments/effects/compare.ts';
 import { STEP } from '../../instruments/effects/facts.ts';
 import type { Line } from '../../instruments/effects/masks.ts';
-import { isWrittenBy } from '../../instruments/effects/roles.ts';
 import { sendIntoTrap } from '../../instruments/harness/trapped.ts';
 import type { Call } from '../../instruments/trace/call.ts';
+import { followedUp, judgeSymptoms } from '../../judge/judge.ts';
+import { judged } from '../attempts/judged.ts';
 import { type Habits, leasesIn } from './command-habits.ts';
 import { describeFault, isOfEntry, LANES, stepsOfRequest } from './inject.ts';
 import type { FaultContext } from './model.ts';
-import { type FaultFreeRuns, judgeAcknowledged, withBestEffort } from './oracle.ts';
 import { type CallFault, isKill } from './plan.ts';
-import { sendAndRest, sendWithFault } from './write.ts';
+import { hangAt, sendAndRest, sendWithFault } from './write.ts';
 
 export const LANES_OF_COMMAND = LANES.with(0, 'the command');
 
-const isUnfinished = ({ rule }: Violation): boolean => rule === 'incomplete' || rule === 'lost-job';
-
-/** After a disturbed run and the next one, the work of one run is done, and none of it twice. */
-export function judgeRuns(found: readonly Line[], expected: FaultFreeRuns): readonly Violation[] {
-  const { whole, twice, grader } = expected;
-  const ofOne = grader.grade(whole, found);
-  const ofTwo = grader.grade(twice, found);
-  const [nearest] = [ofOne, ofTwo]
-    .filter((one) => linesIn(one).length === 0)
-    .sort((one, other) => one.minor.length - other.minor.length);
-  if (nearest !== undefined) return minorIn(nearest);
-  // A command that takes a few rows in each run has gone on to further ones.
-  const has = (lines: readonly Line[], { text }: Line): boolean => lines.some((one) => one.text === text);
-  const further = pairsIn(grader.grade(whole, twice)).flatMap(([earlier, line]) =>
-    earlier === undefined && has(found, line) && !has(whole, line) ? line : [],
-  );
-  return judgeAcknowledged(found, { ...expected, whole: [...whole, ...further] });
-}
+const isUnfinished = ({ rule }: Violation): boolean => ['stuck-retry', 'blocked-retry', 'lost-message'].includes(rule);
 
 /** One fault at one call of a command. Its scheduler runs it again whatever its exit code was, so only the state after that counts. */
 export async function faultCommand(
@@ -57,38 +40,37 @@ export async function faultCommand(
     steps,
     lanes: LANES_OF_COMMAND,
   });
-  if (reply.meaning === 'timeout') return attempt([{ rule: 'hang', subject: point.dependency, sender: 'request' }]);
+  if (reply.meaning === 'timeout') return attempt(hangAt(point));
 
-  async function graded(violation: Violation): Promise<Violation> {
-    if (!isUnfinished(violation)) return { ...violation, when: 'retried' };
-    const evidence = compared(violation.mismatch!);
+  async function look(): Promise<readonly Violation[]> {
     const changes = await stores.changes();
     // A lock that no run releases is left without a fault too. It shows in a run that never gets to its database.
     const isTurnedAway =
       stores.hasDatabase &&
       changes.some(({ expires }) => expires) &&
       recorder.trace.every(({ protocol }) => traitsOf(protocol).usuallyCaches);
-    if (isTurnedAway || leasesIn(changes).some((one) => !leases.includes(one)))
-      return { rule: 'blocked-retry', status: execution.replyTo(0).code, ...evidence };
-    // No command can send a mail exactly once. But it learns of a mail that has failed, and can keep that one due.
-    const hasSeenFailure = !isKill(fault) && evidence.mismatch.missing.some(({ fact }) => isWrittenBy(fact, point));
-    const excused = hasSeenFailure ? violation : withBestEffort(violation, expected);
-    return excused === violation ? { rule: 'stuck-retry', ...evidence } : { rule: 'lost-message', ...evidence };
+    return judged(context, {
+      of: 'command',
+      runs: model.runs(),
+      found: sampler.linesOf(await execution.observe()),
+      point,
+      isKill: isKill(fault),
+      isLocked: isTurnedAway || leasesIn(changes).some((one) => !leases.includes(one)),
+      code: execution.replyTo(0).code,
+    });
   }
-  const judge = async () => judgeRuns(sampler.linesOf(await execution.observe()), expected);
   steps.push({ lane: 0, kind: 'note', text: 'the next run' }, ...(await sendAndRest(context, execution)));
   let looks = 0;
   const lasting = await verifier.untilRight(async () => {
-    if (execution.replyTo(0).meaning === 'timeout') return [{ rule: 'hang', subject: 'the next run', sender: 'retry' }];
+    if (execution.replyTo(0).meaning === 'timeout')
+      return judgeSymptoms({ rule: 'hang', subject: 'the next run', sender: 'retry' });
     // The claim of the disturbed run may have expired by now.
-    if (looks++ > 0 && (await judge()).some(isUnfinished)) await sendAndRest(context, execution);
-    const violations: Violation[] = [];
-    for (const violation of await judge()) violations.push(await graded(violation));
-    return violations;
+    if (looks++ > 0 && (await look()).some(isUnfinished)) await sendAndRest(context, execution);
+    return look();
   });
   const [first] = lasting;
   const isHonest = first?.rule === 'stuck-retry' && !isKill(fault) && (await hasNotedFailure(context, point, first));
-  return attempt(isHonest ? [minorViolation('error-path', first.mismatch)] : lasting);
+  return attempt(isHonest ? [followedUp(first, { end: 'failure-noted' })] : lasting);
 }
 
 /** Whether a row has a value such as `failed`, which a sound run has neither at this call nor in the end. */

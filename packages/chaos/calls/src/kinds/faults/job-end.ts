@@ -1,8 +1,4 @@
-import { compared, type Violation } from '../../cases/violation.ts';
-import { STEP } from '../../instruments/effects/facts.ts';
 import { fieldsOf } from '../../instruments/effects/fields.ts';
-import type { Line } from '../../instruments/effects/masks.ts';
-import { isWrittenBy } from '../../instruments/effects/roles.ts';
 import type { Execution } from '../../instruments/harness/execution.ts';
 import { isJob } from '../../instruments/harness/profile.ts';
 import { callsOf, entryIn, replyIn } from '../../instruments/harness/sampler.ts';
@@ -10,9 +6,8 @@ import { untilTrapped } from '../../instruments/harness/trapped.ts';
 import type { Call } from '../../instruments/trace/call.ts';
 import { sees } from '../../instruments/trace/timers.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
+import type { JobEnd, JobStates, Shown } from '../../judge/record.ts';
 import type { Context } from '../attempts/context.ts';
-import { type JobStates, judgeJobState, type Shown } from './job-states.ts';
-import type { FaultFreeRuns } from './oracle.ts';
 
 /** Each takes a run. With more, a state that none has shown could pass for an error's. */
 const MOST_STEPS = 8;
@@ -56,34 +51,12 @@ export async function learnJobStates(context: Context): Promise<JobStates | unde
   return { passing, ends };
 }
 
-/** A job that has not done its work is sound if its read says so. @param found the effect that has raised the violation */
-export async function judgeJobEnd(
+/** The read of a job after a fault. Undefined: no read follows the job. */
+export async function jobEndOf(
   context: Context,
-  { jobStates, expected }: { readonly jobStates?: JobStates | undefined; expected(): FaultFreeRuns },
+  states: JobStates | undefined,
   execution: Execution,
-  violation: Violation,
-  found: readonly Line[],
-): Promise<readonly Violation[]> {
-  if (
-    !jobStates ||
-    !execution.replies[0]?.progress ||
-    (violation.rule !== 'lost-job' && violation.rule !== 'incomplete')
-  )
-    return [violation];
-  const { shown, isPromised } = await progressOf(context, execution);
-  const end = judgeJobState(shown, jobStates);
-  if (end !== 'failed')
-    return [violation.rule === 'lost-job' && end.length > 0 ? { ...violation, stuckAt: end } : violation];
-  const { calls, whole, grader } = expected();
-  const isOfJobAlone = ({ fact }: Line): boolean => {
-    const writers = calls.filter((call) => call.isDurable && isWrittenBy(fact, call));
-    return writers.length > 0 && writers.every(isJob);
-  };
-  const done = whole.filter((line) => isOfJobAlone(line) && found.some(({ text }) => text === line.text));
-  const left = grader.grade(done, []).missing;
-  // A balance that a failed job has moved is wrong, whatever the job says.
-  const isWrong = (line: Line): boolean =>
-    grader.isInsistedOn(line) || [...line.fields.values()].some((text) => text.startsWith(STEP));
-  if (!isPromised || left.some(isWrong)) return [violation];
-  return left.length === 0 ? [] : [{ rule: 'failed-job', left, ...compared(violation.mismatch) }];
+): Promise<JobEnd | undefined> {
+  if (states === undefined || !execution.replies[0]?.progress) return undefined;
+  return { ...(await progressOf(context, execution)), states };
 }

@@ -1,14 +1,14 @@
 import type { Attempt, Case } from '../../cases/case.ts';
-import { recordsAttempt } from '../../instruments/effects/attempts.ts';
-import { compare, pairsIn } from '../../instruments/effects/compare.ts';
 import { isRetried, redeliveryOf } from '../../instruments/harness/entry.ts';
 import { callsOf, entryIn, replyIn } from '../../instruments/harness/sampler.ts';
 import { type Call, commonTo, isOneOf } from '../../instruments/trace/call.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
+import type { Grader } from '../../judge/grader.ts';
+import { graderOfRuns } from '../../judge/oracles/fault.ts';
+import type { FaultFreeRuns, JobStates } from '../../judge/record.ts';
 import { type Context, once } from '../attempts/context.ts';
+import { graderIn } from '../attempts/judged.ts';
 import { learnJobStates } from './job-end.ts';
-import type { JobStates } from './job-states.ts';
-import type { FaultFreeRuns } from './oracle.ts';
 
 /** The fault-free behaviour of one request, which its cases are compared with. */
 export interface Model {
@@ -19,7 +19,9 @@ export interface Model {
   /** The status that a repeat gets. */
   readonly repeatCode: number;
   /** Under the present masks. */
-  expected(): FaultFreeRuns & { readonly isIdempotent: boolean };
+  runs(): FaultFreeRuns;
+  /** The same, with the means to compare a state with them. */
+  expected(): FaultFreeRuns & { readonly grader: Grader; readonly isIdempotent: boolean };
   relearn(): Promise<void>;
 }
 
@@ -31,26 +33,31 @@ export const modelOf = once(async (context): Promise<Model> => {
   const calls = callsOf(plain);
   const { effectOf } = sampler;
   // Each fork begins with the same memory and rows, and `relearn` takes more runs before a failure counts.
-  const runs = context.sandbox?.forks ? 1 : 2;
-  const none = await sampler.reference(scenario, [], runs);
-  const twice = await sampler.reference(scenario, [0, 0], runs);
+  const times = context.sandbox?.forks ? 1 : 2;
+  const none = await sampler.reference(scenario, [], times);
+  const twice = await sampler.reference(scenario, [0, 0], times);
   const repeat = replyIn(twice);
+  const runs = (): FaultFreeRuns => ({
+    calls,
+    whole: effectOf(plain),
+    none: effectOf(none),
+    twice: effectOf(twice),
+    isRepeatRefused: repeat.outcome !== 'accepted',
+  });
   return {
     afterPause: await callsAfterPause(context),
     isRetried: isRetried(entryIn(plain)) || redeliveryOf(entryIn(plain)) === 'declared',
     jobStates: await learnJobStates(context),
     repeatCode: repeat.code,
+    runs,
     expected() {
-      const whole = effectOf(plain);
-      const ofNone = effectOf(none);
-      const ofTwice = effectOf(twice);
-      const leftovers = repeat.outcome === 'accepted' ? [] : pairsIn(compare(whole, ofTwice));
-      const ofRefusal = leftovers.filter((pair) => recordsAttempt(pair, whole, calls));
-      const grader = sampler.graderFor({ after: 'fault', outcomes: [whole, ofNone], ofRefusal });
-      return { calls, whole, none: ofNone, twice: ofTwice, grader, isIdempotent: grader.matches(whole, ofTwice) };
+      const own = runs();
+      const grader = graderOfRuns({ runs: own, graderFor: (grounds) => graderIn(context, grounds) });
+      return { ...own, grader, isIdempotent: grader.matches(own.whole, own.twice) };
     },
     async relearn() {
-      for (const reference of [plain, none, twice]) await sampler.extend(reference, reference === plain ? 3 : 3 - runs);
+      for (const reference of [plain, none, twice])
+        await sampler.extend(reference, reference === plain ? 3 : 3 - times);
     },
   };
 });

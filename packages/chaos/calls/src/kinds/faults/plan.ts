@@ -1,5 +1,5 @@
 import { sortBy, sumBy } from 'es-toolkit';
-import { changesNumber } from '../../instruments/effects/amounts.ts';
+import { changesNumber } from '../../instruments/effects/guesses.ts';
 import { type Call, hasData, keyOf } from '../../instruments/trace/call.ts';
 import { isTurn } from '../../instruments/trace/unscheduled.ts';
 

@@ -6,6 +6,7 @@ import { callsOf, entryIn, firstSampleOf } from '../../instruments/harness/sampl
 import { sendIntoTrap } from '../../instruments/harness/trapped.ts';
 import { brief, type Call, countOf, hasData } from '../../instruments/trace/call.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
+import { judgeSymptoms } from '../../judge/judge.ts';
 import type { Context } from '../attempts/context.ts';
 
 /** A request that is sent while a call of another one is held. */
@@ -84,7 +85,7 @@ export async function holdBeside(
   ];
   return {
     event: `${point.dependency} did not answer "${brief(point)}"`,
-    violations: stalled ? [{ rule: 'stalled-work', subject: point.dependency, stalled }] : [],
+    violations: judgeSymptoms(stalled && { rule: 'stalled-work', subject: point.dependency, stalled }),
     lanes: [`A: ${reply.entry.name}`, `B: ${other.name}`],
     steps,
     wasAnswered,

@@ -1,27 +1,25 @@
 import type { CaseStep } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
 import type { Attempt } from '../../cases/case.ts';
-import { compared, minorIn, minorViolation, type Violation } from '../../cases/violation.ts';
-import { onlyWarns } from '../../findings/policy.ts';
-import { movesNumber } from '../../instruments/effects/attempts.ts';
-import { linesIn, storedIn } from '../../instruments/effects/compare.ts';
+import type { Violation } from '../../cases/violation.ts';
+import { storedIn } from '../../instruments/effects/compare.ts';
 import type { Fact } from '../../instruments/effects/facts.ts';
 import { isLease, isQueued, isSent, isWrittenBy } from '../../instruments/effects/roles.ts';
-import { blamesCaller, isError } from '../../instruments/effects/status.ts';
 import { type Reply, redeliveryOf } from '../../instruments/harness/entry.ts';
 import type { Execution } from '../../instruments/harness/execution.ts';
 import { firstSampleOf } from '../../instruments/harness/sampler.ts';
 import type { Call } from '../../instruments/trace/call.ts';
-import { isTurn } from '../../instruments/trace/unscheduled.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
+import { followedUp, judge, judgeSymptoms } from '../../judge/judge.ts';
+import { onlyWarns } from '../../judge/levels.ts';
+import { endOf } from '../../judge/record.ts';
+import { mayBePreparation } from '../../judge/signs/leftovers.ts';
 import type { Context } from '../attempts/context.ts';
+import { judged } from '../attempts/judged.ts';
 import { watchConsumers } from './consumers.ts';
-import { isGap } from './gap.ts';
 import { describeFault, inject, LANES, stepsOfRequest } from './inject.ts';
-import { judgeJobEnd } from './job-end.ts';
+import { jobEndOf } from './job-end.ts';
 import type { FaultContext } from './model.ts';
-import { withOptionalWrites } from './optional-writes.ts';
-import { judgeAcknowledged, judgeRepeats, judgeUnacknowledged, WITHOUT_REQUEST, withBestEffort } from './oracle.ts';
 import type { CallFault } from './plan.ts';
 import { deliverAgain } from './redelivery.ts';
 
@@ -42,7 +40,7 @@ export async function faultWrite(
   const { event, mark } = describeFault(context, point, fault, model.expected().calls);
   const steps = [...stepsOfRequest(context, reply, execution.words, mark)];
   const attempt = (violations: readonly Violation[]): Attempt => ({ event, violations, steps, lanes: LANES });
-  if (reply.meaning === 'timeout') return attempt([{ rule: 'hang', subject: point.dependency, sender: 'request' }]);
+  if (reply.meaning === 'timeout') return attempt(hangAt(point));
   const violations = await (reply.outcome === 'accepted'
     ? afterSuccess(context, execution, point)
     : afterFailure(reply.isDropped ? withoutRetries(context) : context, execution, reply, steps, isBrief));
@@ -56,10 +54,13 @@ export async function faultWrite(
     const again = await deliverAgain(context, execution, model.expected().whole);
     if (again.violations.length > 0) return { ...attempt(again.violations), steps: [...steps, ...again.steps] };
   }
-  const mayLoseExpiry = traitsOf(point.protocol).usuallyCaches && violations.every(({ rule }) => onlyWarns(rule));
+  const mayLoseExpiry = traitsOf(point.protocol).usuallyCaches && violations.every(onlyWarns);
   const endless = mayLoseExpiry ? await endlessKeys(context, execution) : [];
   return attempt(endless.length > 0 ? endless : violations);
 }
+
+export const hangAt = ({ dependency }: Call): readonly Violation[] =>
+  judgeSymptoms({ rule: 'hang', subject: dependency, sender: 'request' });
 
 /** A queue that delivers a task again after a crash may still give it up after an exception. */
 const withoutRetries = (context: FaultContext): FaultContext => ({
@@ -106,22 +107,21 @@ export async function afterSuccess(
   const usual = firstSampleOf(plain).facts.filter(mayBeJob);
   const isUnfinished = (fact: Fact): boolean =>
     mayBeJob(fact) && !usual.some(({ subject }) => subject === fact.subject);
-  const isOptional = context.application.requests.promises?.without?.[point.dependency]?.includes('write') === true;
-  const waiting: Violation = { rule: 'late-job', ...compared({ missing: [], extra: [] }) };
+  const mayLackWrite = context.application.requests.promises?.without?.[point.dependency]?.includes('write') === true;
   const trace = [...context.recorder.trace];
-  const excused = (violation: Violation) => withOptionalWrites(violation, model.expected(), point, trace);
-  const violations = await verifier.untilRight(async () => {
-    const { facts, found } = await look(context, execution);
-    const wrong: Violation[] = [];
-    for (const violation of judgeAcknowledged(found, model.expected()).map(excused))
-      if (!(isOptional && violation.rule === 'incomplete'))
-        wrong.push(...(await judgeJobEnd(context, model, execution, violation, found)));
-    // A job that its queue still holds may run a second time.
-    return wrong.every(isMinor) && point.isOfJob && facts.some(isUnfinished) ? [waiting] : wrong;
-  });
-  return violations
-    .filter((violation) => violation !== waiting)
-    .map((violation) => withBestEffort(violation, model.expected()));
+  let isWaiting = false;
+  return verifier.untilRight(
+    async () => {
+      const { facts, found } = await look(context, execution);
+      const record = { of: 'success', runs: model.runs(), found, point, trace, mayLackWrite } as const;
+      const violations = judged(context, record);
+      // A job that its queue still holds may run a second time.
+      isWaiting = point.isOfJob && facts.some(isUnfinished);
+      const job = violations.every(isMinor) ? undefined : await jobEndOf(context, model.jobStates, execution);
+      return job === undefined ? violations : judged(context, { ...record, job });
+    },
+    { awaits: (violations) => isWaiting && violations.every(isMinor) },
+  );
 }
 
 /** Undefined: the wait was too brief for a verdict, and the retry has spoilt the item. @param steps gets those of the retry */
@@ -137,70 +137,54 @@ async function afterFailure(
   const { none, whole, grader } = expected;
   const trace = [...context.recorder.trace];
   let isUntouched = false;
-  async function judge(): Promise<readonly Violation[]> {
+  async function lookAgain(): Promise<readonly Violation[]> {
     const { found } = await look(context, execution);
     isUntouched = grader.matches(none, found);
-    const isWhole = grader.matches(whole, found);
-    const files = isWhole ? [] : await execution.removedFiles();
-    if (files.length > 0) return [{ rule: 'lost-files', subject: 'files', files }];
-    if (reply.outcome !== 'refused' || isUntouched || !isWhole) return judgeUnacknowledged(found, expected, trace);
-    return [{ rule: 'refused-but-done', status: reply.code, ...compared(grader.grade(none, found), WITHOUT_REQUEST) }];
+    const files = grader.matches(whole, found) ? [] : await execution.removedFiles();
+    if (files.length > 0) return judgeSymptoms({ rule: 'lost-files', subject: 'files', files });
+    return judged(context, { of: 'failure', runs: model.runs(), found, trace, reply: endOf(reply) });
   }
+  const unfinished = (violation: Violation) => followedUp(violation, { end: 'unfinished' });
   // The job has run by the time of a retry, which may then be too late.
-  if (context.requester.gateBefore(reply.entry)) return (await verifier.untilRight(judge)).map(withPaymentFailing);
+  if (context.requester.gateBefore(reply.entry)) return (await verifier.untilRight(lookAgain)).map(unfinished);
   // A client that retries has no need of a clean state in between.
-  const violations = model.isRetried && reply.outcome !== 'refused' ? [] : await verifier.untilRight(judge, isBrief);
+  const violations =
+    model.isRetried && reply.outcome !== 'refused' ? [] : await verifier.untilRight(lookAgain, { isBrief });
   const [first] = violations;
   // Nobody sends the arguments of a dropped task again. One without any finds its work in its next run.
   const mayBeRetried = !(reply.isDropped && reply.entry.kind === 'call' && reply.entry.bringsWork);
   if (first?.rule === 'half-done' && mayBeRetried && (await isHealedByRetry(context, execution, first)))
-    return [
-      {
-        ...minorViolation('retry', { missing: [], extra: storedIn(first.left) }, WITHOUT_REQUEST),
-        effect: first.effect,
-      },
-    ];
+    return [followedUp(first, { end: 'healed-by-retry' })];
   if (!violations.every((violation) => verifier.hasWaitedFor(violation))) return undefined;
   const [last] = execution.replies;
   if (first?.rule === 'half-done' && last !== reply && expected.isIdempotent)
     return [{ ...first, retry: last!.outcome === 'accepted' ? 'stuck-retry' : 'blocked-retry' }];
-  if (violations.some(({ rule }) => !onlyWarns(rule))) return violations;
+  if (!violations.every(onlyWarns)) return violations;
 
   if (model.isRetried)
     isUntouched ||= grader.matches(storedIn(none), context.sampler.linesOf(await execution.observeStores()));
   const isSafe = model.isRetried || expected.isIdempotent || isUntouched;
   const ofRetry = isSafe ? await retry(context, execution, isUntouched, steps) : [];
-  if (ofRetry.some(({ rule }) => !onlyWarns(rule)))
+  if (!ofRetry.every(onlyWarns))
     return ofRetry.map((violation) =>
       violation.rule === 'stuck-retry' && first ? { ...violation, leftover: first } : violation,
     );
   const isFinished = mayBeRetried && isSafe && ofRetry.every(isMinor);
-  if (!isFinished && first !== undefined && withPaymentFailing(first) !== first) return [withPaymentFailing(first)];
-  const warnings = [...violations, ...ofRetry];
-  if (blamesCaller(reply))
-    warnings.push({ rule: 'misleading-response', subject: String(reply.code), sender: 'request', status: reply.code });
+  const lasting = isFinished || first === undefined ? first : unfinished(first);
+  if (lasting !== undefined && !onlyWarns(lasting)) return [lasting];
+  const warnings = [...violations, ...ofRetry, ...judge({ of: 'status', reply: endOf(reply) })];
   return [
     ...warnings.filter((one) => !isMinor(one)).slice(0, 1),
     ...(violations.length > 0 ? violations : ofRetry).filter(isMinor),
   ];
 }
 
-/** A gap between two systems is a note. But money without its record is wrong data, unless a retry joins the two. */
-const withPaymentFailing = (violation: Violation): Violation =>
-  violation.rule === 'half-done-across-systems' && violation.payment ? { ...violation, rule: 'half-done' } : violation;
-
 const isMinor = ({ rule }: Violation): boolean => rule === 'minor-difference';
 
-/** Such a leftover is a preparation, like an empty cart. One that breaks a read or has moved a number is not, since the client may never retry. */
-async function isHealedByRetry(
-  context: FaultContext,
-  execution: Execution,
-  { left, mismatch }: Violation<'half-done'>,
-): Promise<boolean> {
+/** The retry spoils the item for any further look, so only a leftover that may be a preparation gets one. */
+async function isHealedByRetry(context: FaultContext, execution: Execution, violation: Violation): Promise<boolean> {
   const { whole, grader } = context.model.expected();
-  if (storedIn(left).length === 0 || left.some(({ fact }) => isError(fact.status))) return false;
-  if (storedIn(left).some((line) => line.fact.kind === 'changed' && movesNumber([undefined, line]))) return false;
-  if ([...left, ...mismatch.missing].some((line) => grader.isInsistedOn(line))) return false;
+  if (!mayBePreparation(violation, grader)) return false;
   await sendAndRest(context, execution);
   return execution.replyTo(0).outcome === 'accepted' && grader.matches(whole, (await look(context, execution)).found);
 }
@@ -213,49 +197,26 @@ async function retry(
   steps: CaseStep[],
 ): Promise<readonly Violation[]> {
   const { plain, model, verifier } = context;
-  const expected = model.expected();
+  const usual = firstSampleOf(plain).facts.filter(isLease);
   let ofRetry: readonly CaseStep[] = [];
   const violations = await verifier.untilRight(async () => {
     if (execution.replyTo(0).outcome !== 'accepted') ofRetry = await sendAndRest(context, execution);
     const reply = execution.replyTo(0);
-    if (reply.meaning === 'timeout') return [{ rule: 'hang', subject: 'a retry', sender: 'retry' }];
+    if (reply.meaning === 'timeout') return judgeSymptoms({ rule: 'hang', subject: 'a retry', sender: 'retry' });
     const { facts, found } = await look(context, execution);
-    const { grader } = expected;
-    const mismatch = grader.grade(expected.whole, found);
-    const ofTwice = grader.grade(expected.twice, found);
-    const [done] = [mismatch, ofTwice]
-      .filter((one) => linesIn(one).length === 0)
-      .sort((one, other) => one.minor.length - other.minor.length);
-    const isDone = done !== undefined;
-    if (isDone && (reply.outcome === 'accepted' || reply.code === model.repeatCode))
-      return minorIn(done).map((violation) => ({ ...violation, when: 'retried' }));
-    if (reply.outcome === 'accepted') {
-      // A rewind also sets back a counter of ids that is no sequence, so no reference has shown its gaps.
-      const mayDerive = plain.scenario.origin.isRewound === true && !model.isRetried;
-      const hasGap = wasUntouched && isGap(mismatch, expected.whole, found, mayDerive);
-      if (hasGap && !mismatch.extra.some((line) => grader.isInsistedOn(line))) return [minorViolation('gap', mismatch)];
-      // A request that seemed to have left nothing may have been waiting in a queue.
-      if (!model.isRetried && !expected.isIdempotent && judgeRepeats(mismatch, grader).length > 0) return [];
-      const undoneBy = facts.find((fact) => fact.undoneBy !== undefined)?.undoneBy;
-      return judgeAcknowledged(found, expected).map((violation) =>
-        violation.rule === 'incomplete' || violation.rule === 'lost-job'
-          ? { ...violation, rule: 'stuck-retry', effect: undefined, undoneBy }
-          : { ...violation, when: 'retried' },
-      );
-    }
-    const evidence = { status: reply.code, ...compared(mismatch) };
-    // A lock that expires only delays the retry. A store that is not decoded may hide one.
-    const usual = firstSampleOf(plain).facts.filter(isLease);
-    const isLocked = facts.some((fact) => isLease(fact) && !usual.some(({ subject }) => subject === fact.subject));
-    const refused = isDone ? undefined : refusedAgain(context, facts);
-    if (refused !== undefined) return [{ rule: 'stuck-retry', ...evidence, refused: refused.shape }];
-    if (isLocked || expected.calls.some(isTurn) || isDone || !(model.isRetried || wasUntouched))
-      return [{ rule: 'blocked-retry', ...evidence }];
-    return [
-      isError(reply)
-        ? { rule: 'no-recovery', subject: 'a retry', sender: 'retry', status: reply.code }
-        : { rule: 'stuck-retry', ...evidence },
-    ];
+    return judged(context, {
+      of: 'retry',
+      runs: model.runs(),
+      found,
+      reply: endOf(reply),
+      repeatCode: model.repeatCode,
+      isRetried: model.isRetried,
+      isRewound: plain.scenario.origin.isRewound === true,
+      wasUntouched,
+      isLocked: facts.some((fact) => isLease(fact) && !usual.some(({ subject }) => subject === fact.subject)),
+      undoneBy: facts.find((fact) => fact.undoneBy !== undefined)?.undoneBy,
+      refused: refusedAgain(context, facts)?.shape,
+    });
   });
   if (violations.length > 0) steps.push({ lane: 0, kind: 'note', text: 'the client retries' }, ...ofRetry);
   return violations;
@@ -271,13 +232,12 @@ const refusedAgain = ({ recorder }: FaultContext, facts: readonly Fact[]): Call 
 async function endlessKeys(context: FaultContext, execution: Execution): Promise<readonly Violation[]> {
   const { plain, verifier } = context;
   const usual = plain.samples.flatMap(({ facts }) => facts.map(({ subject }) => subject));
-  const find = async (): Promise<readonly Violation[]> =>
-    (await context.stores.changes())
-      .filter(
-        ({ table, before }) => before === undefined && context.stores.usuallyExpires(table) && !usual.includes(table),
-      )
-      .slice(0, 1)
-      .map(({ table }) => ({ rule: 'endless-key', subject: table }));
+  async function find(): Promise<readonly Violation[]> {
+    const endless = (await context.stores.changes()).find(
+      ({ table, before }) => before === undefined && context.stores.usuallyExpires(table) && !usual.includes(table),
+    );
+    return judgeSymptoms(endless && { rule: 'endless-key', subject: endless.table });
+  }
   if ((await find()).length === 0) return [];
   await sendAndRest(context, execution);
   return verifier.untilRight(find);

@@ -1,8 +1,8 @@
 import type { Case } from '../../cases/case.ts';
 import { storedDifferences } from '../../cases/violation.ts';
-import { isFailure } from '../../findings/policy.ts';
 import { factOf } from '../../instruments/effects/compare.ts';
 import { getOrInsert } from '../../instruments/get-or-insert.ts';
+import { isFailure } from '../../judge/levels.ts';
 import type { Orders } from './orders.ts';
 
 const byPair = new WeakMap<Orders, Map<Case, readonly string[]>>();

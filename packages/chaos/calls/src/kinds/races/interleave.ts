@@ -5,8 +5,8 @@ import type { Sampling } from '../../instruments/harness/sampler.ts';
 import { sendIntoTrap } from '../../instruments/harness/trapped.ts';
 import { type Call, countOf, keyOf } from '../../instruments/trace/call.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
+import type { MidJob } from '../../judge/record.ts';
 import { type Hold, writtenBy } from './holds.ts';
-import type { MidJob } from './mid-job.ts';
 import type { Orders } from './orders.ts';
 import { retryAfterRace } from './retries.ts';
 

@@ -1,12 +1,12 @@
 import type { NonEmpty } from '@qflow/core';
 import type { Case } from '../../cases/case.ts';
 import type { Pair } from '../../cases/subject.ts';
-import { isWrittenBy } from '../../instruments/effects/roles.ts';
 import type { Gate } from '../../instruments/harness/deferral.ts';
 import { LETTERS } from '../../instruments/harness/execution.ts';
 import { callsOf, type Reference, type Sampling } from '../../instruments/harness/sampler.ts';
 import type { Call } from '../../instruments/trace/call.ts';
-import type { Expected } from './endings.ts';
+import type { Expected } from '../../judge/record.ts';
+import { endsOf } from '../../judge/record.ts';
 import { type PairOutline, writtenBy } from './holds.ts';
 import { type JobsLast, learnJobsLast } from './jobs-last.ts';
 
@@ -86,7 +86,7 @@ export async function learnOrders(context: Sampling, pair: Pair): Promise<Orders
       calls: traces.flat(),
       name: nameOf(order) + suffix,
       order,
-      replies,
+      replies: endsOf(replies),
       responses: sampler.linesOf(responses),
       lines: sampler.linesOf(facts),
     }));
@@ -116,7 +116,6 @@ export async function learnOrders(context: Sampling, pair: Pair): Promise<Orders
     },
     expected: () => ({
       requests: pair.entries.map((entry) => entry.effect),
-      graderFor: sampler.graderFor,
       endings: [
         ...[...serial, ...partial].flatMap((one) => endingsOf(one)),
         // A read before a job must leave nothing behind, such as a stale copy.
@@ -124,7 +123,7 @@ export async function learnOrders(context: Sampling, pair: Pair): Promise<Orders
       ],
       contested:
         ofFirst.filter((table) => ofSecond.includes(table)).join(', ') || [...ofFirst, ...ofSecond].sort().join(', '),
-      isOfUnpausedJob: ({ fact }) => undeferred.some((call) => isWrittenBy(fact, call)),
+      unpausedJobs: undeferred,
     }),
     recheck: () => sampler.extend(serial[0], 1),
     async relearn(hasMismatch) {

@@ -1,28 +1,27 @@
 import { type Attempt, type Case, NOTHING, type RerunOptions } from '../../cases/case.ts';
 import type { Step } from '../../cases/steps.ts';
-import { minorViolation, type Violation } from '../../cases/violation.ts';
-import { isFailure, noiseOf, onlyWarns } from '../../findings/policy.ts';
+import type { Violation } from '../../cases/violation.ts';
 import type { Fact } from '../../instruments/effects/facts.ts';
-import type { Line } from '../../instruments/effects/masks.ts';
 import { tableOf } from '../../instruments/effects/names.ts';
 import { getOrInsert } from '../../instruments/get-or-insert.ts';
 import { type Execution, LETTERS } from '../../instruments/harness/execution.ts';
 import { brief } from '../../instruments/trace/call.ts';
+import { followedUp } from '../../judge/judge.ts';
+import { isFailure, onlyWarns } from '../../judge/levels.ts';
+import { endsOf, lanesOf } from '../../judge/record.ts';
+import { mayBePreparation } from '../../judge/signs/leftovers.ts';
+import { noiseOf } from '../../judge/signs/noise.ts';
 import { withBrokenReads } from '../attempts/broken-reads.ts';
 import { type Context, once } from '../attempts/context.ts';
+import { graderIn, judged } from '../attempts/judged.ts';
 import { caseRequest } from '../attempts/request.ts';
 import { rerunOf } from '../attempts/rerun.ts';
-import type { Verifier } from '../attempts/verifier.ts';
 import { holdWhileJobRuns } from './before-job.ts';
-import type { Expected } from './endings.ts';
 import { type Raced, standsFor } from './equivalent-holds.ts';
-import { judgeStatuses } from './errors.ts';
 import type { Hold } from './holds.ts';
 import { interleave } from './interleave.ts';
-import { judgeState } from './oracle.ts';
 import type { Need, Orders } from './orders.ts';
 import { RewoundRaces } from './rewound.ts';
-import { hasYielded } from './yielding.ts';
 
 const rewoundRacesOf = once((context) => new RewoundRaces(context));
 
@@ -78,20 +77,19 @@ async function raced(context: Context, execution: Execution, orders: Orders, hol
   const { wait, midJob, steps } = interleaving;
   done.push({ hold, wait, steps });
   const calls = steps.flatMap(({ call }: Step) => call ?? []);
+  const lanes = lanesOf(orders.entries, steps);
   function judge(facts: readonly Fact[]): readonly Violation[] {
-    const expected = orders.expected();
-    const replies = execution.replies.map((reply, lane) =>
-      reply && hasYielded(orders.entries, lane, steps, expected) ? { ...reply, outcome: 'refused' as const } : reply,
-    );
     const responses = sampler.linesOf(execution.responses());
-    return judgeState({ replies, lines: sampler.linesOf(facts), calls, responses }, expected, midJob);
+    const race = { replies: endsOf(execution.replies), lines: sampler.linesOf(facts), calls, responses };
+    return judged(context, { of: 'race', race, expected: orders.expected(), lanes, midJob });
   }
   return {
     execution,
     steps,
     judge,
     look: async () => judge(await execution.observe()),
-    judgeResponses: () => judgeStatuses(execution, orders.expected(), steps),
+    judgeResponses: () =>
+      judged(context, { of: 'responses', replies: endsOf(execution.replies), expected: orders.expected(), lanes }),
   };
 }
 
@@ -150,7 +148,7 @@ async function race(
   hold: Hold,
   keep?: (kept: Kept) => void,
 ): Promise<Attempt | null> {
-  const { sampler, verifier, sandbox, recorder } = context;
+  const { sampler, sandbox, recorder } = context;
   const execution = await sampler.begin(orders);
   const end = await raced(context, execution, orders, hold);
   if (end === null) return null;
@@ -166,10 +164,7 @@ async function race(
     await orders.complete(need);
     return race(context, orders, hold);
   }
-  const ofState =
-    need === undefined
-      ? atOnce
-      : await judgeEnd(verifier, execution, orders.expected(), startingWith(atOnce, end.look));
+  const ofState = need === undefined ? atOnce : await judgeEnd(context, execution, startingWith(atOnce, end.look));
   return described(context, orders, hold, end, ofState, ofResponses);
 }
 
@@ -219,22 +214,17 @@ function needOf({ sandbox }: Context, { replies }: Execution, violations: readon
 
 /** The loser of a race may leave rows that its retry uses, such as an empty cart. */
 async function judgeEnd(
-  verifier: Verifier,
+  context: Context,
   execution: Execution,
-  expected: Expected,
   look: () => Promise<readonly Violation[]>,
 ): Promise<readonly Violation[]> {
   const { replies } = execution;
-  const violations = await verifier.untilRight(look);
+  const violations = await context.verifier.untilRight(look);
   const [first] = violations;
   const loser = replies.findIndex((reply) => reply?.outcome !== 'accepted');
   if (first?.rule !== 'no-serial-order' || loser < 0) return violations;
-  const { mismatch, comparedWith } = first;
-  const grader = expected.graderFor({ after: 'race', outcomes: [] });
-  const isLeftover = ({ fact }: Line): boolean => fact.kind === 'added' || fact.kind === 'shared';
-  if (mismatch.missing.length > 0 || !mismatch.extra.every((line) => isLeftover(line) && !grader.isInsistedOn(line)))
-    return violations;
+  if (!mayBePreparation(first, graderIn(context, { after: 'race', outcomes: [] }))) return violations;
   const { outcome } = await execution.complete(loser);
-  const isHealed = outcome === 'accepted' && (await look()).every(({ rule }) => onlyWarns(rule));
-  return isHealed ? [{ ...minorViolation('retry', mismatch, comparedWith), effect: first.effect }] : violations;
+  const isHealed = outcome === 'accepted' && (await look()).every(onlyWarns);
+  return isHealed ? [followedUp(first, { end: 'healed-by-retry' })] : violations;
 }

@@ -1,9 +1,9 @@
 import type { Attempt, Case } from '../../cases/case.ts';
-import { isFailure } from '../../findings/policy.ts';
 import { getOrInsert } from '../../instruments/get-or-insert.ts';
 import { NotServed } from '../../instruments/harness/entry.ts';
 import { firstSampleOf } from '../../instruments/harness/sampler.ts';
 import { withTiming } from '../../instruments/harness/timing.ts';
+import { isFailure } from '../../judge/levels.ts';
 import type { Context } from '../attempts/context.ts';
 import type { Hold } from './holds.ts';
 import { learnOrders, type Orders } from './orders.ts';

@@ -1,9 +1,10 @@
-import { compared, minorIn, type Violation } from '../../cases/violation.ts';
-import { linesIn } from '../../instruments/effects/compare.ts';
+import type { Violation } from '../../cases/violation.ts';
 import { type Fact, factsOf } from '../../instruments/effects/facts.ts';
 import { type Entry, exchangeOf, type Reply } from '../../instruments/harness/entry.ts';
 import { openStores } from '../../instruments/harness/instruments.ts';
 import type { Sampling } from '../../instruments/harness/sampler.ts';
+import type { CaseRecord } from '../../judge/record.ts';
+import { judged } from '../attempts/judged.ts';
 import { runStage, type Stage } from './stages.ts';
 
 /** Sequences skip numbers in a second attempt, and migration tools number and time their runs. */
@@ -20,29 +21,20 @@ export async function stateOf(context: Starting): Promise<readonly Fact[]> {
   return facts;
 }
 
-interface Disturbed {
-  readonly rule: 'broken-start' | 'single-use-command' | 'racing-starts';
-  readonly subject: string;
-  readonly error: string | undefined;
-  readonly comparedWith?: string;
-}
+type Disturbed = Pick<CaseRecord<'start'>, 'subject' | 'error' | 'isRace' | 'hasFinished'>;
 
 /** Runs the stages after a disturbed one. They have to leave the usual state, and to serve. */
 export async function judgeStart(
   context: Starting,
-  { rule, subject, error, comparedWith }: Disturbed,
+  { error, ...disturbed }: Disturbed,
   later: readonly Stage[],
   usual: readonly Fact[],
 ): Promise<readonly Violation[]> {
   const { sampler } = context;
   for (const stage of later) error ??= (await runStage(context, stage)).error;
-  const clean = sampler.linesOf(usual);
   const found = sampler.linesOf(await stateOf(context));
-  const mismatch = sampler.graderFor({ after: 'fault', outcomes: [clean, found] }).grade(clean, found);
   const exchange = error === undefined ? await failedExchange(context) : undefined;
-  return error === undefined && exchange === undefined && linesIn(mismatch).length === 0
-    ? minorIn(mismatch, comparedWith)
-    : [{ rule, error, exchange, ...compared(mismatch, comparedWith), subject }];
+  return judged(context, { of: 'start', ...disturbed, expected: sampler.linesOf(usual), found, error, exchange });
 }
 
 async function failedExchange({ entry, requester, recorder }: Starting): Promise<string | undefined> {

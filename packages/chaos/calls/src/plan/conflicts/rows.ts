@@ -1,4 +1,4 @@
-import { isNamedRecord } from '../../instruments/effects/names.ts';
+import { isNamedRecord } from '../../instruments/effects/guesses.ts';
 import { jsonIn } from '../../instruments/http/message.ts';
 import { type Change, type ForeignKey, lastRowOf } from '../../instruments/state/stores.ts';
 import { type Call, isSameTable, plainTable } from '../../instruments/trace/call.ts';

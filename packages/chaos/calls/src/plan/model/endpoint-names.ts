@@ -1,6 +1,6 @@
 import { looksRandom } from '@qflow/host/secrets';
 import { type DocumentNode, Kind, OperationTypeNode, parse } from 'graphql/language/index.js';
-import { isNamedRecord } from '../../instruments/effects/names.ts';
+import { isNamedRecord } from '../../instruments/effects/guesses.ts';
 import { type HttpRequest, jsonIn } from '../../instruments/http/message.ts';
 import type { Change } from '../../instruments/state/stores.ts';
 import { isAmong, isSameTable } from '../../instruments/trace/call.ts';

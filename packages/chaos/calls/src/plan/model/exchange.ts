@@ -67,6 +67,8 @@ export interface Exchange {
   readonly silentMs?: number;
   /** Of the response to a write. */
   readonly ids?: Ids;
+  /** The cookies that the response to a write sets. They are secrets. */
+  readonly cookies?: string;
   /** With those of its jobs. Requests with the same calls share them. */
   readonly calls: readonly Call[];
 }

@@ -1,7 +1,6 @@
 import { groupsOf } from '@qflow/core';
-import { type Fact, STEP } from '../../instruments/effects/facts.ts';
-import { isListed, isNamedMessage, isNamedNote, isNamedRecord, tableOf } from '../../instruments/effects/names.ts';
-import { isSent } from '../../instruments/effects/roles.ts';
+import type { Fact } from '../../instruments/effects/facts.ts';
+import { isListed, tableOf } from '../../instruments/effects/names.ts';
 import type { Sampling } from '../../instruments/harness/sampler.ts';
 
 const MOST_NAMES = 12;
@@ -14,7 +13,7 @@ function listed(names: readonly string[]): string {
 /** Everything that cases compare less than exactly, each with its reason. @param effects the facts of plain requests */
 export function describeMasks({ sampler, stores, application }: Sampling, effects: readonly Fact[]): readonly string[] {
   const { masks } = sampler;
-  const { ignore = [], compare = [] } = application.requests;
+  const { ignore = [], compare = [], messages = [] } = application.requests;
   const isCompared = (fact: Fact): boolean => !fact.isOfQueueLibrary && !isListed(ignore, fact);
   const fields = groupsOf(
     masks.fields.filter(({ like }) => isCompared(like)),
@@ -26,19 +25,14 @@ export function describeMasks({ sampler, stores, application }: Sampling, effect
     return `  ${own[0].like.subject}: ${parts.join('; ')}`;
   });
   const lenient = effects.filter((fact) => fact.store !== undefined && isCompared(fact) && !isListed(compare, fact));
-  const named = lenient.flatMap((fact) =>
-    isNamedRecord(fact) || (isSent(fact) && isNamedMessage(fact))
-      ? tableOf(fact)
-      : [...fact.fields.keys()]
-          .filter((path) => isNamedNote(path) && !path.endsWith(STEP) && !isListed(compare, fact, path))
-          .map((path) => `${tableOf(fact)}.${path}`),
-  );
   const groups = {
     'Not compared, since the file ignores them': ignore,
     'Not compared, since their rows also come and go without a fault': masks.unsteady.filter(isCompared).map(tableOf),
     'Not compared, since they belong to a queue library': effects.filter((fact) => fact.isOfQueueLibrary).map(tableOf),
     'Compared only while they exist, since they expire': lenient.filter(({ expires }) => expires).map(tableOf),
-    'Named like logs, messages or counts of attempts, so they may only warn unless "compare" lists them': named,
+    'Messages, so a repeated or lost one is only a note': lenient
+      .filter((fact) => isListed(messages, fact))
+      .map(tableOf),
   };
   return [
     ...(fields.length === 0 ? [] : ['Masked, since they vary without a fault:', ...fields]),

@@ -120,7 +120,11 @@ export async function recordExchanges(
       hasChangedFiles,
       hasJobs: recorder.trace.some(({ isOfJob, isDurable }) => isOfJob && isDurable),
       calls: traces.keep(endpoint, recorder.trace),
-      ...(!isRead && typeof response !== 'string' && { ids: idsIn(response) }),
+      ...(!isRead &&
+        typeof response !== 'string' && {
+          ids: idsIn(response),
+          cookies: String(response.headers['set-cookie'] ?? ''),
+        }),
       ...calls,
     });
     before = after;

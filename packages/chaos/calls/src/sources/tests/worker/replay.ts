@@ -88,6 +88,7 @@ export async function replayOnce(
     endpoint: endpointOf({ invocation, route }),
     gap,
     response: gap ? 'uncompared' : response ? verdictOf(response) : meaning === 'timeout' ? 'stream' : 'broken',
+    cookies: String(response?.headers['set-cookie'] ?? ''),
     isRead: isQuery(invocation),
     tookMs,
     isAtRest: false,
