@@ -63,7 +63,8 @@ target:
   promises: The [guarantees](#targetpromises) that the checks hold the system to.
   invariant: &invariant A command that must exit with 0 in the end, such as an audit of the database.
   ignore: Services, tables, columns, keys and HTTP calls that `races` and `calls` do not compare.
-  compare: Services, tables, columns, keys and HTTP calls whose differences fail, although their name suggests a log or a message.
+  compare: Services, tables, columns, keys and HTTP calls whose differences fail, even if they are logs, caches or messages.
+  messages: Services and HTTP calls that only send a message. A repeated or lost one is a note, as it is for a mail over SMTP.
   commands: By name, the [commands that a scheduler runs](../background.md#test-the-commands-that-cron-runs). `races` and `calls` test them.
   redelivered: Endpoints and operations [whose sender repeats its requests](../background.md#webhooks).
   restarts: With `false`, `calls` cuts the connections of a caller instead of killing it.

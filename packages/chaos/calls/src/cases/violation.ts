@@ -97,8 +97,11 @@ export interface Effect {
   readonly left?: Graded;
 }
 
-/** @property lost the writes of an acknowledged request that the state of a serial order hides */
-export type SecondSuccess = { isDataRight: boolean; isHarmless: boolean; lost: readonly Fact[] };
+/**
+ * @property lost the writes of an acknowledged request that the state of a serial order hides
+ * @property returnsRow both callers have got the content of a row that the race deletes
+ */
+export type SecondSuccess = { isDataRight: boolean; isHarmless: boolean; lost: readonly Fact[]; returnsRow?: boolean };
 export type JobState = readonly [field: string, state: string];
 
 type BothAccepted = Compared &

@@ -27,7 +27,12 @@ function title({ both }: Phrases): string {
 
 function diagnose(occurrence: Occurrence<'both-accepted'>, phrases: Phrases): Partial<Diagnosis> {
   const { violation } = occurrence;
-  const { isDataRight, lost } = violation.besideNoise ?? violation;
+  const { isDataRight, lost, returnsRow } = violation.besideNoise ?? violation;
+  if (isDataRight && returnsRow)
+    return {
+      title: `${phrases.both} get the content of a row that only one may take`,
+      cure: 'Read and delete the row in one statement, as with DELETE … RETURNING, or lock it first.',
+    };
   if (isDataRight)
     return {
       title: `${phrases.both} succeed, and the data is right`,

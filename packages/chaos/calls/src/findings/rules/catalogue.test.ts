@@ -115,7 +115,7 @@ const twins: Partial<Record<RuleName, Twins>> = {
     (bug) => ({
       async spend({ db, id }) {
         await charge({ db, id });
-        if (bug) await db.set('audit_log', 'spent');
+        if (bug) await db.set(`copy:${id}`, 'spent');
       },
     }),
   ],
@@ -382,7 +382,7 @@ const releasedIds: Partial<Record<RuleName, readonly string[]>> = {
   'no-serial-order': ['serial-order-7f425b64'],
   'both-won': ['serial-order-d20d0b39'],
   'response-in-race': ['clean-responses-428dbb82'],
-  'minor-difference': ['exact-state-8808f5bc'],
+  'minor-difference': ['exact-state-333e9294'],
   'lost-files': ['all-or-nothing-6458fbdb'],
   'stale-read': ['correct-reads-66d142a4'],
   'vanishing-item': ['correct-reads-e3059e12'],

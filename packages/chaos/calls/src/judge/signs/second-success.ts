@@ -35,9 +35,11 @@ function isEdit({ fact }: Line): boolean {
   return fact.kind === 'added' && (isSent(fact) || amountsIn(fact).length > 0);
 }
 
-/** Whether the race has given a token to anybody, or the content of a row that it deletes to both callers. */
-export function handsOutData({ replies, responses, lines }: Ending, requests: Expected['requests']): boolean {
-  if (replies.some((reply) => reply?.hasToken)) return true;
+export const handsOutData = (race: Ending, requests: Expected['requests']): boolean =>
+  race.replies.some((reply) => reply?.hasToken) || returnsDeletedRow(race, requests);
+
+/** Whether both callers have got the content of a row that the race deletes. */
+function returnsDeletedRow({ replies, responses, lines }: Ending, requests: Expected['requests']): boolean {
   const sent = replies.map((reply) => reply?.request ?? '').join();
   const bodies = responses
     .filter(isRead)
@@ -89,6 +91,7 @@ export function judgeSecondSuccess(race: Ending, { endings, requests }: Expected
   return {
     lost: lost.map(({ fact }) => fact),
     isDataRight,
+    returnsRow: returnsDeletedRow(race, requests),
     isHarmless: isDataRight && onlyDeletesOrFinds && !handsOutData(race, requests) && !isRefusalPromised,
   };
 }
