@@ -62,15 +62,17 @@ export interface EgressSettings {
   readonly refuses: boolean;
   /** Holds `PassFile` as JSON. */
   readonly passFile?: string | undefined;
+  readonly sockets?: { readonly listening: readonly string[]; readonly beforeMs: number } | undefined;
   readonly logFile: string;
   readonly trustFile?: string | undefined;
 }
 
-/** The unnamed addresses that pass at present, each as `host:port`. All of loopback is `localhost`. */
+/** The unnamed addresses that pass at present, each as `host:port` or as the real path of a socket. All of loopback is `localhost`. */
 export type PassFile = 'all' | readonly string[];
 
 /**
  * A line of JSON in `logFile`. A process with an adapter writes its pid once, and an unnamed address before it refuses or dials that.
+ * The `host` of a Unix socket is its real path.
  * `isNative`: the address passes now, and native code keeps the connection, so the adapter cannot refuse its later calls.
  */
 export type EgressLine =

@@ -38,6 +38,7 @@ export {
 } from './processes/identity.ts';
 export { followOutput, lastLinesOf } from './processes/last-words.ts';
 export { type Launch, settle, standingFor, startService } from './processes/launch.ts';
+export { unixListeners } from './processes/unix-listeners.ts';
 export { LogFile, type MaskLog } from './processes/log-file.ts';
 export { isLauncher, mainProcessesOf } from './processes/main-processes.ts';
 export { processesMarked, variableOf } from './processes/marked-processes.ts';

@@ -14,18 +14,28 @@ export interface Egress {
    * this nor `refuses`, they are only reported.
    */
   readonly passFile?: string | undefined;
+  /** Absent: every Unix socket stays reachable. */
+  readonly sockets?: MachineSockets | undefined;
   /** The adapters in its processes append to it. `EgressLine` in their contract has the format. */
   readonly logFile: string;
   /** The usual root certificates and that of the run, as PEM. */
   readonly trustFile?: string | undefined;
 }
 
+/** The Unix sockets that belong to the machine and not to the run. Each counts as an address that nobody has named. */
+export interface MachineSockets {
+  /** The real paths at which programs listened before the deployment began. */
+  readonly listening: readonly string[];
+  /** Calendar time. The adapters also count each older socket, since that list lacks some, and is empty without /proc. */
+  readonly beforeMs: number;
+}
+
 /** An address that a node has dialled, and that the description does not name. */
 export type UnnamedAddress = {
   readonly node: string;
-  /** Its name, where that is known. All of loopback is `localhost`. */
+  /** Its name, where that is known. All of loopback is `localhost`, and a Unix socket has its real path. */
   readonly host: string;
-  /** Absent where only the lookup of the name was seen. */
+  /** Absent for a Unix socket, and where only the lookup of the name was seen. */
   readonly port?: number;
   /** It grows with each refused attempt. */
   readonly attempts: number;

@@ -54,8 +54,11 @@ async function withRefusals(error: unknown, { slots, request }: Infrastructure, 
   const refuses = request.ofWorker !== undefined || slots.some(({ specification }) => specification.egress?.refuses);
   const refused = (refuses && (await egress?.unnamed().catch(() => []))) || [];
   const names = new Set(refused.map(({ host, port }) => (port ? `${host}:${port}` : host)));
+  const fix = refused.every(({ host }) => host.startsWith('/'))
+    ? 'start that server under "services", or open the Unix sockets of the machine with "allowOutsideCalls: true"'
+    : 'add a host that the start needs under "outside"';
   if (names.size > 0 && error instanceof Error)
-    error.message += `. The run has refused ${[...names].slice(0, MOST_NAMED).join(', ')}; add a host that the start needs under "outside"`;
+    error.message += `. The run has refused ${[...names].slice(0, MOST_NAMED).join(', ')}; ${fix}`;
   return error;
 }
 

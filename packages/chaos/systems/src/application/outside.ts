@@ -15,6 +15,11 @@ export async function unnamedIn({ requests }: Application, cluster: Cluster): Pr
 export function explainUnnamed({ requests, hosting }: Application, address: UnnamedAddress): Explained {
   const name = nameOfAddress(address);
   const node = hosting.tests && address.node === hosting.target.services?.[0]?.nodes[0] ? 'a test' : address.node;
+  if (address.host.startsWith('/'))
+    return {
+      why: `${node} connects to the Unix socket ${address.host}, which is no part of the run, so the run refuses that${requests.outside ? '' : ' once it repeats requests'}`,
+      fix: 'Start that server under "services", and give the application its address. To repeat those calls for real, write "allowOutsideCalls: true".',
+    };
   const add = hosting.target.compose
     ? 'Add a mock to the Compose file, with that name as its network alias'
     : `Add under "outside": ${lineFor(address)}`;

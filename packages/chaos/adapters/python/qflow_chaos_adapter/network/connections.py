@@ -7,12 +7,14 @@ from contextvars import ContextVar
 from errno import ECONNREFUSED
 from os import fsdecode
 from typing import Any
+from weakref import WeakKeyDictionary
 
 from .. import tool
 from ..guard.refusal import refuse
 from ..hooks import Function
 from ..tool import run
 from . import egress_log, hosts, own_ports, policy
+from .machine_sockets import machine_socket_at
 
 INTERNET = (AF_INET, AF_INET6)
 
@@ -24,6 +26,7 @@ _allowed: list[object] = [
     *(store["proxiedPort"] for store in _stores),
     *([run.settings["port"], *run.settings["servicePorts"]] if run.settings else []),
 ]
+_passed_sockets: WeakKeyDictionary[Any, str] = WeakKeyDictionary()
 _is_managing_containers = ContextVar("is_managing_containers", default=False)
 
 
@@ -82,8 +85,18 @@ def lead(host: object, port: object, is_native: bool = False) -> int | None:
     return routed
 
 
-def lead_path(path: Any) -> None:
+def check_machine_socket(address: Any, is_native: bool = False) -> str | None:
+    """Returns the real path of a socket of the machine that passes at present."""
+    if path := machine_socket_at(address):
+        _check_foreign(path, None, is_native)
+    return path
+
+
+def lead_path(link: Any, path: Any) -> None:
     check_path(path)
+    # Datagrams, such as those for /dev/log, are no calls.
+    if link.type != SOCK_DGRAM and (passed := check_machine_socket(path)):
+        _passed_sockets[link] = passed
     if run.settings and isinstance(path, str | bytes) and fsdecode(path).startswith("/"):
         _ask_tool(fsdecode(path))
 
@@ -99,6 +112,8 @@ def check_passed(link: Any) -> None:
     """Before data goes out over a connection, which may have passed at an earlier time."""
     if not policy.passed:
         return
+    if _passed_sockets and link in _passed_sockets:
+        _check_foreign(_passed_sockets[link], None)
     try:
         peer = link.getpeername()
     except OSError:
@@ -173,6 +188,7 @@ def _check_foreign(name: str, port: object, is_native: bool = False) -> None:
     if not is_named:
         egress_log.log_address(name, port, is_refused, is_native)
     if is_refused:
-        raise ConnectionRefusedError(ECONNREFUSED, f'qflow-chaos refuses {target}. Add it under "outside".')
+        fix = 'Start its server under "services"' if name.startswith("/") else 'Add it under "outside"'
+        raise ConnectionRefusedError(ECONNREFUSED, f"qflow-chaos refuses {target}. {fix}.")
     if run.pass_file:
         policy.passed.add(hosts.address_of(name, port))

@@ -1,6 +1,7 @@
 """Checks the parameters of drivers that connect in native code. Under tests, `drivers` leads them to the stores."""
 
 import os
+from collections.abc import Sequence
 from typing import Any
 
 from .. import hooks
@@ -8,6 +9,9 @@ from ..tool import run
 from . import connections
 
 _ADDRESS = ("hostaddr", "host", "port")
+# Each build of a client has one of these as its default, and does not tell which.
+_LIBPQ_FOLDERS = ("/var/run/postgresql", "/run/postgresql", "/tmp")
+_MYSQL_SOCKETS = ("/var/run/mysqld/mysqld.sock", "/var/lib/mysql/mysql.sock", "/tmp/mysql.sock")
 
 
 def install_in_psycopg(psycopg: Any) -> None:
@@ -34,7 +38,10 @@ def install_in_mysqlclient(module: Any) -> None:
         host = args[0] if args else kwargs.get("host")
         port = args[4] if args[4:] else kwargs.get("port")
         # This driver takes "localhost" for its Unix socket.
-        if host and host != "localhost" and (routed := _lead(module, host, port or 3306)):
+        if not host or host == "localhost":
+            named = (args[5] if args[5:] else kwargs.get("unix_socket")) or os.getenv("MYSQL_UNIX_PORT")
+            _check_sockets(module, [named] if named else _MYSQL_SOCKETS)
+        elif routed := _lead(module, host, port or 3306):
             kwargs.update(zip(("user", "password", "database"), args[1:], strict=False), host=run.HOST, port=routed)
             args = ()
         original(connection, *args, **kwargs)
@@ -45,10 +52,20 @@ def _lead_libpq(driver: Any, given: dict[str, str]) -> dict[str, object]:
     address, host, port = (given.get(key) or os.getenv(f"PG{key.upper()}", "") for key in _ADDRESS)
     names = (address or host).split(",")
     for name, number in zip(names, port.split(",") * len(names), strict=False):
-        is_tcp = name and not name.startswith(("/", "@"))
-        if is_tcp and (routed := _lead(driver, name, int(number) if number.isdecimal() else 5432)):
+        dialled = int(number) if number.isdecimal() else 5432
+        if not name or name.startswith(("/", "@")):
+            _check_sockets(driver, [f"{folder}/.s.PGSQL.{dialled}" for folder in ([name] if name else _LIBPQ_FOLDERS)])
+        elif routed := _lead(driver, name, dialled):
             return {"hostaddr": ",".join([run.HOST] * len(names)), "port": routed}
     return {}
+
+
+def _check_sockets(driver: Any, paths: Sequence[str]) -> None:
+    try:
+        for path in paths:
+            connections.check_machine_socket(path, is_native=True)
+    except ConnectionRefusedError as error:
+        raise driver.OperationalError(*error.args) from None
 
 
 def _lead(driver: Any, host: str, port: int) -> int | None:

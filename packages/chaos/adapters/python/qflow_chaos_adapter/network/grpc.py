@@ -14,10 +14,13 @@ _TARGET = re.compile(r"(?:[\w-]+://[^/]*/|dns:|ipv[46]:)?\[?(.*?)\]?(?::(\d+))?"
 def install(module: Any) -> None:
     @hooks.wrap(module.Channel, "__init__")
     def open_channel(original: Any, channel: Any, /, target: Any, options: Any, *args: Any, **kwargs: Any) -> None:
-        if not str(target).startswith(("unix:", "unix-abstract:")) and (parts := _TARGET.fullmatch(str(target))):
-            try:
-                if port := connections.lead(parts[1], int(parts[2] or 443), is_native=True):
-                    target, options = f"{run.HOST}:{port}", (*options, ("grpc.default_authority", parts[1]))
-            except ConnectionRefusedError:
-                target = f"unix:{os.devnull}/refused-by-qflow-chaos"
+        try:
+            if str(target).startswith(("unix:", "unix-abstract:")):
+                connections.check_machine_socket(str(target).removeprefix("unix:"), is_native=True)
+            elif (parts := _TARGET.fullmatch(str(target))) and (
+                port := connections.lead(parts[1], int(parts[2] or 443), is_native=True)
+            ):
+                target, options = f"{run.HOST}:{port}", (*options, ("grpc.default_authority", parts[1]))
+        except ConnectionRefusedError:
+            target = f"unix:{os.devnull}/refused-by-qflow-chaos"
         original(channel, target, options, *args, **kwargs)

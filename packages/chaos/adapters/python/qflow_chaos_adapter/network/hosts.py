@@ -32,7 +32,9 @@ def is_local(name: str) -> bool:
 
 
 def address_of(name: str, port: object) -> str:
-    """Spells an address as the tool does."""
+    """Spells an address as the tool does. The name of a Unix socket is its path."""
+    if name.startswith("/"):
+        return name
     return f"{'localhost' if is_local(name) else name}:{port}"
 
 

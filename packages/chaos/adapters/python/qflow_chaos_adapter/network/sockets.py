@@ -69,7 +69,7 @@ def _hook_class(kind: Any) -> None:
     @hooks.wrap(kind, "connect", "connect_ex")
     def connect(original: Any, link: Any, address: Any) -> Any:
         if not connections.has_host(link, address):
-            connections.lead_path(address)
+            connections.lead_path(link, address)
         elif connections.is_udp(link):
             return _connect_udp(original, link, address)
         elif port := connections.lead(*address[:2]):

@@ -12,6 +12,7 @@ import { isUnderTests, settings } from '../tool/settings.ts';
 import { isPortOfChild } from './child-ports.ts';
 import { logAddress } from './egress-log.ts';
 import { nameOf, routedPort } from './hosts.ts';
+import { machineSocketAt } from './machine-sockets.ts';
 import { isMockSocket } from './mock-sockets.ts';
 import { addressOf, type Destination, isLoopback, isOwn } from './own-ports.ts';
 
@@ -32,7 +33,10 @@ export const isOfChild = (to: Destination): boolean =>
   !mayBeOfCase() && isLoopback(to) && isPortOfChild(Number(to.port));
 
 /** In the spelling of the tool. */
-const targetOf = (to: Destination): string => (isLoopback(to) ? `localhost:${to.port}` : addressOf(to));
+const targetOf = (to: Destination): string => (isLoopback(to) ? `localhost:${to.port}` : (machineSocketAt(to.path) ?? addressOf(to)));
+
+/** `egress` decides about each host, and about the Unix sockets of the machine. */
+const isUnderEgress = ({ path }: Destination): boolean => !path || machineSocketAt(path) !== undefined;
 
 function isClosedFor(to: Destination): boolean {
   if (egress?.passFile === undefined) return false;
@@ -41,18 +45,19 @@ function isClosedFor(to: Destination): boolean {
 }
 
 export const refusesForeign = (to: Destination): boolean =>
-  mayBeOfCase() || (!to.path && (egress?.refuses === true || isClosedFor(to)));
+  mayBeOfCase() || (isUnderEgress(to) && (egress?.refuses === true || isClosedFor(to)));
 
 /** Reports an address outside the run. Returns the error for the application, if the address is refused. */
 export function checkForeign(to: Destination): Error | undefined {
   const isRefused = refusesForeign(to);
-  if (egress === undefined || to.path) return isRefused ? refusal('connection', addressOf(to)) : undefined;
-  const [address, port] = [nameOf(to.host), Number(to.port)];
+  if (egress === undefined || !isUnderEgress(to)) return isRefused ? refusal('connection', addressOf(to)) : undefined;
+  const [address, port] = to.path ? [targetOf(to), 0] : [nameOf(to.host), Number(to.port)];
   // A route carries no datagrams, but the description does name its address.
   if (routeOf(to) === undefined) logAddress(address, port, isRefused ? 'refused' : 'dialled');
   if (!isRefused) return undefined;
   const target = port ? `${address}:${port}` : address;
-  const error = new Error(`connect ECONNREFUSED ${target}: qflow-chaos refuses this address. Add it under "outside".`);
+  const fix = to.path ? 'Start its server under "services"' : 'Add it under "outside"';
+  const error = new Error(`connect ECONNREFUSED ${target}: qflow-chaos refuses this address. ${fix}.`);
   return Object.assign(error, { code: 'ECONNREFUSED', syscall: 'connect', address, port });
 }
 

@@ -1,6 +1,6 @@
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import type { EgressLine } from '@qflow/adapters';
-import { Attempts } from './attempts.ts';
+import { Attempts, targetOf } from './attempts.ts';
 
 const CHUNK_BYTES = 65_536;
 const MOST_LINE_BYTES = 4_096;
@@ -45,7 +45,7 @@ export class AdapterLog {
     for (const line of bytes.toString('utf8', 0, end).split('\n').flatMap(parsed)) {
       if ('host' in line) this.attempts.add(line);
       else this.pids.add(line.pid);
-      if ('isNative' in line) this.nativeAddresses.add(`${line.host}:${line.port}`);
+      if ('isNative' in line) this.nativeAddresses.add(targetOf(line));
       if (this.pids.size > MOST_PIDS) this.pids.delete(this.pids.values().next().value!);
     }
   }
@@ -56,7 +56,8 @@ function parsed(line: string): readonly EgressLine[] {
     const { pid, host, port, isNative } = JSON.parse(line);
     if (typeof host !== 'string' || host === '') return Number.isInteger(pid) ? [{ pid }] : [];
     const isPort = Number.isInteger(port) && port > 0 && port < 65_536;
-    return [{ host: host.toLowerCase(), ...(isPort ? { port } : {}), ...(isNative === true && { isNative }) }];
+    const name = host.startsWith('/') ? host : host.toLowerCase();
+    return [{ host: name, ...(isPort ? { port } : {}), ...(isNative === true && { isNative }) }];
   } catch {
     return [];
   }

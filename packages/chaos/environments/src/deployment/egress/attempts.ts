@@ -5,6 +5,9 @@ export type Attempted = Omit<UnnamedAddress, 'node'>;
 
 const MOST_ADDRESSES = 256;
 
+/** As the adapters spell it: `host:port`, or the path of a Unix socket. */
+export const targetOf = ({ host, port }: Dialled): string => (port === undefined ? host : `${host}:${port}`);
+
 /** Counts the attempts of one node, by address. */
 export class Attempts {
   readonly #byAddress = new Map<string, Attempted>();
@@ -28,4 +31,4 @@ export class Attempts {
 }
 
 /** The application chooses the name, and a terminal shows it. */
-const printable = (host: string): string => host.slice(0, 253).replace(/[^\p{L}\p{N}_.:%-]/gu, '?');
+const printable = (host: string): string => host.slice(0, 253).replace(host.startsWith('/') ? /\p{C}/gu : /[^\p{L}\p{N}_.:%-]/gu, '?');

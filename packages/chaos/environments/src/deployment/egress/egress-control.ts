@@ -26,6 +26,8 @@ export async function endFirstStart(nodes: readonly NodeProcess[], isolation: Is
     await isolation.policyOf(specification.egress)?.endFirstStart(dialled.filter((one) => one.node === node.name));
 }
 
+const clientOf = (address: string): string => `the native client of ${address}`;
+
 function controlOf(nodeProcess: NodeProcess, egress: Egress, isolation: Isolation): EgressControl {
   const { name: node, index } = nodeProcess.node;
   const ownPort = nodeProcess.specification.listening?.link.port;
@@ -50,7 +52,7 @@ function controlOf(nodeProcess: NodeProcess, egress: Egress, isolation: Isolatio
       const passed = policy?.attempts.all() ?? [];
       // The namespace lists the lookup of each name, also where a connection to it has passed.
       const isLookupOfPassed = ({ host, port }: Attempted) =>
-        port === undefined && passed.some((one) => one.host === host);
+        port === undefined && passed.some((one) => one.host === host && one.port !== undefined);
       for (const one of [...log.read().attempts.all(), ...passed, ...refused, ...connections.attempts.all()]) {
         const isOwn = one.host === 'localhost' && one.port === ownPort;
         if (!isOwn && !isLookupOfPassed(one)) merged.add(one, one.attempts);
@@ -63,10 +65,13 @@ function controlOf(nodeProcess: NodeProcess, egress: Egress, isolation: Isolatio
       const why = await isolation.whyNoNamespace(egress);
       if (why === null) {
         const program = nodeProcess.specification.executable;
-        return (await servesFromOutside()) ? [{ node, program, why: 'its server runs outside of its processes' }] : [];
+        if (await servesFromOutside()) return [{ node, program, why: 'its server runs outside of its processes' }];
+        return [...log.read().nativeAddresses]
+          .filter((address) => address.startsWith('/') && !egress.sockets?.listening.includes(address))
+          .map((path) => ({ node, program: clientOf(path), why: 'the kernel does not list that socket' }));
       }
       const programs = await Promise.all(trees.map((tree) => unguardedIn(tree, log.read().pids)));
-      const clients = [...log.nativeAddresses].map((address) => `the native client of ${address}`);
+      const clients = [...log.nativeAddresses].map(clientOf);
       return [...new Set([...programs.flat(), ...clients])].map((program) => ({ node, program, why }));
     },
   };

@@ -48,8 +48,8 @@ export class Isolation {
   /** @param isFirstStartOpen otherwise no unnamed address ever passes */
   register(egresses: readonly Egress[], isFirstStartOpen: boolean): void {
     this.#egresses = egresses;
-    for (const { logFile, passFile } of egresses)
-      if (passFile !== undefined) this.#policies.set(logFile, new EgressPolicy(passFile, isFirstStartOpen));
+    for (const { logFile, passFile } of egresses.filter(mayRefuse))
+      this.#policies.set(logFile, new EgressPolicy(passFile, isFirstStartOpen));
     // The trial takes a while, and a sandbox needs its result only later.
     if (egresses.length > 0) void this.#support();
   }
@@ -142,7 +142,7 @@ export class Isolation {
     const support = await this.#support();
     if (support.why !== null || (await this.whyNoNamespace(egress)) !== null) return undefined;
     const namespace = await this.#open(egress.logFile, egress, support);
-    await this.policyOf(egress)?.serve(namespace);
+    await this.policyOf(egress)?.serve(namespace, egress.sockets?.listening);
     return namespace;
   }
 

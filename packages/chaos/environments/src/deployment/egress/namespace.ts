@@ -23,7 +23,7 @@ type Holder = Channel<HolderMethods>;
 /** A network with only loopback. A port that a program opens in it appears on the tool's loopback too. */
 export interface Namespace
   extends Pick<Holder, 'close'>,
-    Pick<HolderMethods, 'refresh' | 'unnamed' | 'intercept' | 'destinationOf' | 'hasListened'> {
+    Pick<HolderMethods, 'refresh' | 'unnamed' | 'coverSocket' | 'intercept' | 'destinationOf' | 'hasListened'> {
   readonly holder: ProcessIdentity;
   readonly exits: readonly Exit[];
   /** False without nft: only lookups are reported. */
@@ -100,6 +100,7 @@ export async function openNamespace(
       await call('openEntrance', address, server).finally(() => server.close());
       return { port, close: () => void call('closeEntrance', port).catch(() => undefined) };
     },
+    coverSocket: (path) => call('coverSocket', path),
     intercept: (port) => call('intercept', port),
     destinationOf: (sourcePort) => call('destinationOf', sourcePort),
     hasListened: (port) => call('hasListened', port),

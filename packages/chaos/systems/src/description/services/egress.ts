@@ -1,18 +1,26 @@
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, rmSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import type { Egress, PrepareRequest, Service } from '@qflow/core';
+import { unixListeners } from '@qflow/host';
 import { normalHost, Outside, type Rule } from '@qflow/outside';
 import type { NodePlace } from '../../system/place.ts';
 import { addressOf } from './external.ts';
 import type { WrittenService } from './schema.ts';
 import { calleeOf } from './topology.ts';
 
+/** The C library looks users and hosts up there, which changes nothing. */
+const NAME_SERVICES = /\/(nscd|sss\/pipes|systemd\/(userdb|resolve)|nslcd|winbindd)\//;
+/** Such a program passes the stop signal on to its container, through the socket of the engine. */
+const ENGINE_CLIENTS = ['docker', 'docker-compose', 'podman'];
+
 interface Given extends Required<Pick<PrepareRequest, 'linkAddress'>> {
   /** Absent: the description has no `outside`. */
   readonly rules: readonly Rule[] | undefined;
   /** Without rules, unnamed addresses then pass only during a start and a recording. */
   readonly refusesOutside: boolean;
+  /** The same then holds for the Unix sockets of the machine. */
+  readonly refusesSockets: boolean;
   readonly services: readonly Service[];
   readonly nodes: readonly { readonly place: NodePlace; readonly service: WrittenService }[];
   readonly trafficPort: number | undefined;
@@ -39,10 +47,19 @@ export async function openEgress(given: Given): Promise<OpenEgress> {
   }
   try {
     const byNode: (Egress | undefined)[] = [];
+    const sockets = given.refusesSockets
+      ? { listening: unixListeners().filter((path) => !NAME_SERVICES.test(path)), beforeMs: Date.now() }
+      : undefined;
     for (const { place, service } of nodes) {
       if (services.some(({ name, isStandIn }) => isStandIn && name === place.service))
         await outside!.listen(place.port());
-      else if ('start' in service) byNode[place.index] = await egressOf(place, given, folder, outside);
+      else if ('start' in service) {
+        // The node of the tests has no program. Their plain run reaches every socket, and their workers have a guard of their own.
+        const [program] = service.start;
+        const keepsSockets = program === undefined || ENGINE_CLIENTS.includes(basename(program));
+        const egress = await egressOf(place, given, folder, outside);
+        byNode[place.index] = keepsSockets ? egress : { ...egress, sockets };
+      }
     }
     return { outside, byNode, close };
   } catch (thrown) {

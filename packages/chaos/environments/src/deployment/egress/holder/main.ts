@@ -6,6 +6,7 @@ import { forward, leadTo } from '../../gateway.ts';
 import type { Address } from '../../links/gate.ts';
 import { type Exit, exitsOf, keyOf } from '../addresses.ts';
 import type { Attempted } from '../attempts.ts';
+import { coverSocket } from './cover-socket.ts';
 import { type Firewall, openFirewall } from './firewall.ts';
 import { Listeners } from './listeners.ts';
 import { raiseLoopback } from './loopback.ts';
@@ -92,6 +93,7 @@ const methods = {
     listeners.ignore({ host, port: (server.address() as AddressInfo).port });
     return server;
   },
+  coverSocket,
   async intercept(port: number | null): Promise<void> {
     if (firewall === undefined)
       throw new Error('letting the calls of a start pass needs the program "nft" (apt-get install nftables)');
