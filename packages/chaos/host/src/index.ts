@@ -39,7 +39,8 @@ export {
 export { followOutput, lastLinesOf } from './processes/last-words.ts';
 export { type Launch, settle, standingFor, startService } from './processes/launch.ts';
 export { unixListeners } from './processes/unix-listeners.ts';
-export { LogFile, type MaskLog } from './processes/log-file.ts';
+export { LogFile } from './processes/log-file.ts';
+export type { MaskLog } from './secrets/mask.ts';
 export { isLauncher, mainProcessesOf } from './processes/main-processes.ts';
 export { processesMarked, variableOf } from './processes/marked-processes.ts';
 export { markOf, markVariable } from './processes/marks.ts';

@@ -49,12 +49,12 @@ export async function openLogs(engine: Engine, keeper: Keeper) {
     /** The end of the output, to append to a message. */
     quote: async (container: string): Promise<string> => quoteOutput(await end(container)),
     /** Appends the lines since the last call. */
-    async save(container: string, folder: string, name: string): Promise<void> {
+    async save(container: string, folder: string, name: string, mask = (lines: string) => lines): Promise<void> {
       for (const [index, all] of (await streams(container)).entries()) {
         const [key, file] = [`${container} ${index}`, join(folder, `${name}.${index === 0 ? 'out' : 'err'}`)];
         const added = all.filter(({ time }) => time > (savedUntil.get(key) ?? ''));
         if (added.length > 0) savedUntil.set(key, added.at(-1)!.time);
-        await appendFile(file, textOf(added), { mode: 0o600 });
+        await appendFile(file, mask(textOf(added)), { mode: 0o600 });
       }
     },
   };

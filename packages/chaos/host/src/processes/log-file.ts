@@ -4,17 +4,22 @@
  * A program writes to a file without a name, which vanishes with the last process that has it open. The run reads that file, so checks
  * see the text as it was. Ten times a second, its whole lines are masked and appended to the file that has the name. A pipe would do
  * too, but it stops a program while the run is busy, and /dev/stderr cannot be opened through the pipes of Node.js.
+ *
+ * A login may log its token just before the response from which the run learns it, so each line waits a second for its copy.
+ * `WrittenLogs` masks the credentials that the run learns later than that.
  */
 
 import { randomUUID } from 'node:crypto';
-import { appendFileSync, closeSync, fstatSync, openSync, readSync, unlinkSync, writeSync } from 'node:fs';
+import { appendFileSync, closeSync, fstatSync, openSync, readSync, statSync, unlinkSync, writeSync } from 'node:fs';
+import { tried } from '../child/unless.ts';
+import type { MaskLog } from '../secrets/mask.ts';
+import { WrittenLogs } from '../secrets/written-logs.ts';
 
 const COPY_EVERY_MS = 100;
+const WAITED_COPIES = 10;
 const CHUNK_BYTES = 2 ** 20;
 /** A longer line is masked in parts. */
 const MOST_LINE_BYTES = 16 * CHUNK_BYTES;
-
-export type MaskLog = (lines: string) => string;
 
 export class LogFile {
   readonly path: string;
@@ -22,6 +27,8 @@ export class LogFile {
   readonly descriptor: number;
   readonly #mask: MaskLog | undefined;
   readonly #timer: NodeJS.Timeout | undefined;
+  /** The size at each of the latest turns of the timer. */
+  readonly #sizes: number[] = [];
   #copiedBytes = 0;
   #partialLine = '';
   #isClosed = false;
@@ -35,7 +42,13 @@ export class LogFile {
     if (mask === undefined) return;
     unlinkSync(raw);
     this.#write('');
-    this.#timer = setInterval(() => this.#copyChunk(), COPY_EVERY_MS).unref();
+    const written = WrittenLogs.of(mask);
+    tried(() => written.add(path, statSync(path).ino));
+    this.#timer = setInterval(() => {
+      this.#sizes.push(this.size);
+      if (this.#sizes.length > (mask.learned ? WAITED_COPIES : 0)) this.#copyChunk(this.#sizes.shift());
+      void written.maskAnew();
+    }, COPY_EVERY_MS).unref();
   }
 
   get size(): number {
@@ -73,19 +86,20 @@ export class LogFile {
     closeSync(this.descriptor);
   }
 
-  /** False where there was nothing to copy. */
-  #copyChunk(): boolean {
+  /** False where there was nothing to copy. @param end the bytes from there on wait */
+  #copyChunk(end = this.size): boolean {
     if (this.#mask === undefined) return false;
     const { size } = this;
     // A program that opens /dev/stderr may empty the file.
     if (size < this.#copiedBytes) this.#copiedBytes = 0;
-    const bytes = this.read(this.#copiedBytes, Math.min(size, this.#copiedBytes + CHUNK_BYTES));
+    if (end <= this.#copiedBytes) return false;
+    const bytes = this.read(this.#copiedBytes, Math.min(end, size, this.#copiedBytes + CHUNK_BYTES));
     this.#copiedBytes += bytes.length;
     // Latin-1 keeps every byte that is no credential, also in a log that is no UTF-8.
     const text = this.#partialLine + bytes.toString('latin1');
-    const end = text.length > MOST_LINE_BYTES ? text.length : text.lastIndexOf('\n') + 1;
-    this.#partialLine = text.slice(end);
-    if (end > 0) this.#write(text.slice(0, end));
+    const whole = text.length > MOST_LINE_BYTES ? text.length : text.lastIndexOf('\n') + 1;
+    this.#partialLine = text.slice(whole);
+    if (whole > 0) this.#write(text.slice(0, whole));
     return bytes.length > 0;
   }
 

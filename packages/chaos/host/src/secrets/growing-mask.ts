@@ -18,7 +18,7 @@ export function growingMask(
   };
   return {
     text: (text) => current().text(text),
-    log: (text) => current().log(text),
+    log: Object.assign((text: string) => current().log(text), { learned }),
     ownText: (text) => current().ownText(text),
     data: (value) => current().data(value),
   };

@@ -8,12 +8,18 @@ import { withoutPathTokens } from './paths.ts';
 import { remembering } from './remembering.ts';
 import { isNoName, isValue, withoutWords } from './words.ts';
 
+export interface MaskLog {
+  (lines: string): string;
+  /** The credentials that the run has learned so far, in their order. Earlier lines may hold them. */
+  readonly learned?: ReadonlySet<string>;
+}
+
 /** Replaces credentials by `***`. Masking happens on the way out: checks always judge the unmasked history. */
 export interface Mask {
   /** For text that the system under test may have written: errors and reasons. */
   text(text: string): string;
   /** For a node's log. It has no sentence of the tool, so a test's password is masked in prose too. */
-  log(text: string): string;
+  readonly log: MaskLog;
   /** For the tool's own text. A password that is a plain word stays, so that `pass` or `redis.yaml` is never masked. */
   ownText(text: string): string;
   /** A masked copy of plain data, with the same shape. */
@@ -130,7 +136,7 @@ export function maskOf(
 }
 
 /** A server echoes a credential as it came, or as its URL or JSON library writes it. Logs are read byte by byte, line by line. */
-function spellings(credential: string): readonly string[] {
+export function spellings(credential: string): readonly string[] {
   return [credential, decoded(credential), ...credential.split(/\r?\n/)].flatMap((plain) => {
     const inJson = JSON.stringify(plain).slice(1, -1);
     const bytes = Buffer.from(plain);

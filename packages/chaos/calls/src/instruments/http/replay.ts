@@ -1,6 +1,7 @@
 import type { CaseRun, ClusterNode } from '@qflow/core';
 import { credentialsOf } from '@qflow/host/secrets';
 import type { Application } from '@qflow/systems';
+import { learnCredentials } from './credentials.ts';
 import type { HttpRequest, HttpResponse } from './message.ts';
 import { ExpectedOrigin } from './plain-client.ts';
 import { send, type Upstream } from './upstream.ts';
@@ -31,6 +32,8 @@ export async function replay(
   // A signal of its own, since Node.js warns of the many listeners of a burst.
   const signal = AbortSignal.any([run.signal]);
   const response = upstream === undefined ? 'broken' : await send(upstream, request, withinMs, signal);
+  // A replayed login gets a token that the recording has not seen.
+  if (typeof response !== 'string' && application.requests.traffic) learnCredentials(application, response);
   run.signal.throwIfAborted();
   run.heartbeat?.();
   return response;

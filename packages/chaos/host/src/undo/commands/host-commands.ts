@@ -9,7 +9,7 @@ import {
   type ProgramExit,
 } from '@qflow/core';
 import { findProgram } from '../../processes/find-program.ts';
-import type { MaskLog } from '../../processes/log-file.ts';
+import type { MaskLog } from '../../secrets/mask.ts';
 import { tagFor } from '../../processes/tags.ts';
 import { noteIn } from '../journal-lines.ts';
 import { stateDirectory } from '../state-directory.ts';

@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Command, ProcessIdentity, ProgramExit } from '@qflow/core';
 import { endOfOutput } from '../../processes/last-words.ts';
-import { LogFile, type MaskLog } from '../../processes/log-file.ts';
+import { LogFile } from '../../processes/log-file.ts';
 import { signalSoon } from '../../processes/signals.ts';
 import { type ProcessExit, type SpawnRequest, spawnProcess } from '../../processes/spawned-process.ts';
 import { credentialsIn } from '../../secrets/credentials.ts';
-import { maskOf } from '../../secrets/mask.ts';
+import { type MaskLog, maskOf } from '../../secrets/mask.ts';
 
 export interface RunningProgram {
   /** With its process group. Null when it did not start. */

@@ -63,11 +63,9 @@ export class TrafficRecorder {
       run.signal.throwIfAborted();
       clearInterval(watching);
       await proxy.endRecording();
-      this.#tally.teachMasker();
       this.#conclude(exit);
     } finally {
       clearInterval(watching);
-      this.#tally.teachMasker();
     }
   }
 

@@ -1,10 +1,7 @@
-import { credentialsOf } from '@qflow/host/secrets';
 import type { Application } from '@qflow/systems';
+import { learnCredentials } from '../../../instruments/http/credentials.ts';
 import type { Forwarded, HttpRequest } from '../../../instruments/http/message.ts';
 import { documentedRouteOf } from '../../../instruments/http/routes.ts';
-
-/** Each credential slows the masker down. */
-const MOST_CREDENTIALS = 2_000;
 
 /** The sums of a recording so far. */
 export class Tally {
@@ -12,7 +9,6 @@ export class Tally {
   bytes = 0;
   lastMs = performance.now();
   readonly routes = new Set<string | undefined>();
-  readonly #credentials = new Set<string>();
   readonly #application: Application;
 
   constructor(application: Application) {
@@ -28,13 +24,7 @@ export class Tally {
 
   see<Message extends HttpRequest | Forwarded>(message: Message): Message {
     this.lastMs = performance.now();
-    if (typeof message !== 'string' && this.#credentials.size < MOST_CREDENTIALS)
-      for (const one of credentialsOf(message)) this.#credentials.add(one);
+    if (typeof message !== 'string') learnCredentials(this.#application, message);
     return message;
-  }
-
-  /** All at once, since the masker is built anew after each change. Servers may have logged any of them. */
-  teachMasker(): void {
-    for (const one of this.#credentials) this.#application.secrets?.add(one);
   }
 }
