@@ -75,6 +75,8 @@ export const messageSchemas = {
   program: z.object({ name, urls: z.array(z.string()).readonly() }),
   /** In a worker without a sandbox: before a test replaces or removes a file, and before a case changes any path. The path is absolute. */
   write: z.object({ path: name }),
+  /** In a worker without a sandbox, except in a pause: before its process changes an existing path that it has not made. */
+  change: z.object({ path: name, how: z.enum(['append', 'replace', 'remove']) }),
 
   /** Before the first connection with these names, or past the proxy. The tool creates a missing database, and in PostgreSQL a missing role. */
   login: z.object({ store: name, user: optional(name), database: optional(name) }),
@@ -189,6 +191,8 @@ export const messageSchemas = {
 /** Every other message gets an empty object. */
 interface Replies {
   dial: { readonly isAllowed: boolean };
+  /** `isDropped`: the appended bytes must not reach the file. */
+  change: { readonly isDropped: boolean };
   statements: { readonly error?: string };
   mark: { readonly mark: number };
   /** The runner sends `next` again after these. None: it ends. */

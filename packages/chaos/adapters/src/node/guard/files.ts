@@ -13,17 +13,20 @@ import { position } from '../runners/progress.ts';
 import { tell } from '../tool/channel.ts';
 import { settings, sharesFiles, shortPath } from '../tool/settings.ts';
 import { isJournalWorking, isOld, mayChange, noteCreated, noteMade, oldIn, save, statsOf } from './journal.ts';
+import { beforeChange, type How } from './older-files.ts';
 import { isCompiling, refusal, tellRefusal } from './refusal.ts';
 
 interface Change {
   pathsOf(args: Internal[]): string[];
   /** Whether it may destroy what another worker has stored there. */
   replaces?(args: Internal[]): boolean;
+  /** Its effect on the content of an existing file. Undefined: none. */
+  how?(args: Internal[]): How | undefined;
   /** Runs after the change, also outside of a pause. */
   after?(result: Internal, args: Internal[]): void;
 }
 
-const { O_WRONLY, O_RDWR, O_CREAT, O_TRUNC } = fs.constants;
+const { O_WRONLY, O_RDWR, O_CREAT, O_TRUNC, O_APPEND, O_EXCL } = fs.constants;
 
 /** The files that are open for writing. */
 const descriptors = new Map<number, { readonly path: string; readonly appends: boolean }>();
@@ -35,6 +38,12 @@ const writes = (flags: unknown) =>
   typeof flags === 'number'
     ? (flags & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)) !== 0
     : typeof flags === 'string' && /[wa+]/.test(flags);
+
+function howOf(flags: string | number): How | undefined {
+  const has = (letter: string, bit: number) => (typeof flags === 'number' ? (flags & bit) !== 0 : flags.includes(letter));
+  if (has('x', O_EXCL)) return undefined;
+  return has('a', O_APPEND) && !has('w', O_TRUNC) ? 'append' : 'replace';
+}
 
 const real = (path: string): string => quietly(() => files.realpathSync.native(path)) ?? entry(path);
 
@@ -76,20 +85,28 @@ function noteTemporary(folder: string): void {
 }
 
 const CONTENT: Change = { pathsOf: ([file]) => contentOf(file) };
+const ENTRY: Change = { pathsOf: ([path]) => [entry(path)] };
 
 const CHANGES: Readonly<Record<string, Change>> = {
-  'write writev appendFile ftruncate chmod fchmod chown fchown utimes futimes': CONTENT,
-  'writeFile truncate': { ...CONTENT, replaces: ([, , options]) => !/^a/.test(options?.flag ?? '') },
-  'unlink rm': { pathsOf: ([path]) => [entry(path)], replaces: () => true },
-  'rmdir lchown lutimes': { pathsOf: ([path]) => [entry(path)] },
+  'write writev ftruncate chmod fchmod chown fchown utimes futimes': CONTENT,
+  appendFile: { ...CONTENT, how: ([, , options]) => howOf(options?.flag ?? 'a') },
+  'writeFile truncate': {
+    ...CONTENT,
+    replaces: ([, , options]) => !/^a/.test(options?.flag ?? ''),
+    how: ([, , options]) => howOf(options?.flag ?? 'w'),
+  },
+  'unlink rm': { ...ENTRY, replaces: () => true, how: () => 'remove' },
+  rmdir: { ...ENTRY, how: () => 'remove' },
+  'lchown lutimes': ENTRY,
   'link symlink': { pathsOf: ([, path]) => [entry(path)] },
-  'copyFile cp': { pathsOf: ([source, target]) => copiesOf(absolute(source), absolute(target)), replaces: () => true },
-  rename: { pathsOf: ([from, to]) => [entry(from), entry(to)], replaces: () => true },
+  'copyFile cp': { pathsOf: ([source, target]) => copiesOf(absolute(source), absolute(target)), replaces: () => true, how: () => 'replace' },
+  rename: { pathsOf: ([from, to]) => [entry(from), entry(to)], replaces: () => true, how: () => 'replace' },
   mkdir: { pathsOf: ([path]) => [entry(path)].filter((one) => !statsOf(one)) },
   mkdtemp: { pathsOf: () => [], after: noteTemporary },
   open: {
     pathsOf: ([path, flags]) => (writes(flags) ? contentOf(path) : []),
     replaces: ([, flags]) => /^(w(?!x)|r\+)/.test(flags),
+    how: ([, flags]) => howOf(flags),
     after: opened,
   },
 };
@@ -100,46 +117,48 @@ function tellWrite(path: string): void {
   state.toldFiles.add(path);
 }
 
-function check({ pathsOf, replaces }: Change, args: Internal[]): void {
+/** Returns the arguments for the call, in which /dev/null may have taken the place of the file. */
+function check({ pathsOf, replaces, how }: Change, args: Internal[]): Internal[] {
   const mayMakeFile = sharesFiles && typeof args[0] !== 'number' && !isJournalWorking();
-  if (!isGuarded() && !mayMakeFile) return;
+  if (!isGuarded() && !mayMakeFile) return args;
   const paths = pathsOf(args).filter((path) => path !== real(settings.stacksFile));
-  if (paths.length === 0 || isCompiling()) return;
+  if (paths.length === 0 || isCompiling()) return args;
   for (const path of paths) if (mayMakeFile && !statsOf(path)) noteMade(path);
   const isOfTest = position.test !== undefined && replaces?.(args) === true;
   if (sharesFiles && (state.isPaused || isOfTest)) paths.forEach(tellWrite);
-  if (!isGuarded()) return;
   // After the cases, a change to a newer file is the test's own, and stays.
-  const old = paths.map(state.isPaused ? save : oldIn).find(Boolean);
+  const old = isGuarded() ? paths.map(state.isPaused ? save : oldIn).find(Boolean) : undefined;
   if (old !== undefined) throw refusal('file', shortPath(old));
+  const effect = mayMakeFile && !state.isPaused ? how?.(args) : undefined;
+  const isDropped = effect !== undefined && paths.map((path) => beforeChange(path, effect)).includes(true);
+  return isDropped ? ['/dev/null', ...args.slice(1)] : args;
 }
 
 function guard(name: string, change: Change): void {
   const { after } = change;
   wrap(fs, `${name}Sync`, (call, args) => {
-    check(change, args);
-    const result = call(...args);
+    const result = call(...check(change, args));
     after?.(result, args);
     return result;
   });
   wrap(fs, name, (call, args) => {
     const done = args.at(-1);
     if (typeof done !== 'function') return call(...args);
+    let checked: Internal[];
     try {
-      check(change, args);
+      checked = check(change, args);
     } catch (error) {
       return nextTick(done, error);
     }
-    if (after === undefined) return call(...args);
-    return call(...args.slice(0, -1), (error: unknown, result: unknown) => {
+    if (after === undefined) return call(...checked);
+    return call(...checked.slice(0, -1), (error: unknown, result: unknown) => {
       if (!error) after(result, args);
       done(error, result);
     });
   });
   if (!(name in fs.promises)) return;
   wrap(fs.promises, name, async (call, args) => {
-    check(change, args);
-    const result = await call(...args);
+    const result = await call(...check(change, args));
     after?.(result, args);
     return result;
   });
@@ -149,7 +168,7 @@ function guard(name: string, change: Change): void {
 function dropOldLogs(name: string): void {
   wrap(fs, name, (write, [descriptor, ...rest]) => {
     const { path = '', appends } = descriptors.get(descriptor) ?? {};
-    const stats = isGuarded() && appends ? files.fstatSync(descriptor) : undefined;
+    const stats = isGuarded() && appends ? statsOf(real(path)) : undefined;
     const isDropped = stats?.isFile() && (state.isPaused ? !mayChange(real(path), stats) : isOld(stats));
     if (!isDropped) return write(descriptor, ...rest);
     if (!state.isPaused) tellRefusal('file', shortPath(path));

@@ -31,7 +31,7 @@ export function noteMade(path: string): void {
   if (sharesFiles) made.add(path);
 }
 
-const isOwn = (path: string): boolean => made.has(path) || (path !== '/' && isOwn(dirname(path)));
+export const isOwn = (path: string): boolean => made.has(path) || (path !== '/' && isOwn(dirname(path)));
 
 /** Whether a case may change it. Without a sandbox, an undo would also erase the writes of whoever else uses that file. */
 export const mayChange = (path: string, { size }: Stats): boolean =>

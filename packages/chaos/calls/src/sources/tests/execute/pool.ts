@@ -4,6 +4,7 @@ import { usableMemoryBytes } from '@qflow/host';
 import type { Application } from '@qflow/systems';
 import { CaseLog } from '../../../instruments/harness/case-log.ts';
 import { Worker } from '../worker/worker.ts';
+import { OlderFiles } from './older-files.ts';
 
 /** The stores and the proxies of one worker. Its test process counts twice, for the fork that serves its cases. */
 const STORES_BYTES = 400 * 2 ** 20;
@@ -21,6 +22,7 @@ export class Pool {
   size = 1;
   /** For the deployments of further workers. */
   ofWorker: OfWorker = {};
+  readonly olderFiles: OlderFiles;
   readonly #run: CaseRun;
   readonly #application: Application;
   readonly #log: CaseLog;
@@ -45,6 +47,7 @@ export class Pool {
     } finally {
       pool.#close();
       await Promise.allSettled(pool.#lives);
+      for (const warning of pool.olderFiles.putBack()) run.tell?.(warning);
       clearInterval(beating);
     }
   }
@@ -52,6 +55,7 @@ export class Pool {
   private constructor(run: CaseRun, application: Application) {
     this.#run = run;
     this.#application = application;
+    this.olderFiles = new OlderFiles(application.hosting.directory);
     this.#log = new CaseLog(run);
     this.#closed = new Promise((resolve) => (this.#close = resolve));
   }

@@ -1,4 +1,4 @@
-import type { Message } from '@qflow/adapters';
+import type { Message, Reply } from '@qflow/adapters';
 import { unnamedIn } from '@qflow/systems';
 import { uniq } from 'es-toolkit';
 import type { Subject } from '../../../cases/subject.ts';
@@ -12,6 +12,7 @@ import type { Pauses } from '../worker/pauses.ts';
 import type { TestProcess } from '../worker/test-process.ts';
 import { type Announced, endpointOf, type Follower } from '../worker/test-run.ts';
 import {
+  droppedLinesPart,
   failedBehindLandlock,
   reasonAfterDecline,
   reasonAfterFailedCommand,
@@ -33,6 +34,7 @@ export interface Round {
   /** The names of the observed tests, in their order. */
   readonly names: readonly string[];
   readonly files: SharedFiles;
+  change(message: Message<'change'>): Reply<'change'>;
   readonly confinement: Confinement;
   /** By the key of a stop: the reason that holds unless a later round gets further. */
   readonly doubts: Map<string, UntestedReason>;
@@ -226,6 +228,13 @@ export class RoundWorker implements Follower {
 
   write({ path }: Message<'write'>): void {
     this.#round.files.claim(path, this.#worker);
+  }
+
+  change(message: Message<'change'>): Reply<'change'> {
+    const reply = this.#round.change(message);
+    const { what, why } = droppedLinesPart(message.path);
+    if (reply.isDropped) this.#worker.instruments.log.leaveOut(what, why);
+    return reply;
   }
 
   isLate(): boolean {

@@ -65,6 +65,8 @@ export class Rounds {
   readonly #tell: (line: string) => void;
   readonly #doubts = new Map<string, UntestedReason>();
   readonly #confinement: Confinement;
+  /** Calendar time. Each file from before is the developer's, or one that the plain run has made. */
+  readonly #beganMs = Date.now();
   /** The files of a warm process stay its own from round to round. */
   #filesOfWarm: SharedFiles | undefined;
   #copy: ObservedTests['copy'];
@@ -141,6 +143,7 @@ export class Rounds {
       names: [...this.#observed.tests.keys()],
       isSkipped: work.isSkipped,
       files,
+      change: (message) => this.#pool.olderFiles.change(message, this.#beganMs),
       confinement: this.#confinement,
       doubts: this.#doubts,
       isLate: work.isLate,

@@ -52,7 +52,7 @@ export function endpointOf({ invocation, route }: Pick<Sendable, 'invocation' | 
 type Told = 'begin' | 'end' | 'share' | 'login' | 'migrated' | 'selecting' | 'unloaded' | 'swapped';
 
 /** Hears of the events of one run, and decides on its pauses. */
-export interface Follower extends Pick<Handlers, 'dial'>, Partial<Pick<Handlers, 'write' | 'program'>> {
+export interface Follower extends Pick<Handlers, 'dial'>, Partial<Pick<Handlers, 'write' | 'change' | 'program'>> {
   /** These get their messages after the run has dealt with them. */
   readonly on?: { readonly [Name in Told]?: (message: Message<Name>, pid: number) => unknown };
   /** Whether the test is to pause before it. */
@@ -260,6 +260,7 @@ export class TestRun {
       },
       program: (message, pid) => this.#follower.program?.(message, pid),
       write: (message, pid) => this.#follower.write?.(message, pid),
+      change: (message, pid) => this.#follower.change?.(message, pid) ?? { isDropped: false },
       mark: ({ store }) =>
         this.#checkpoints!.mark(store, this.#running !== undefined && this.#running.test !== this.#lastPaused),
       restore: (message) => this.#checkpoints!.restore(message),

@@ -197,6 +197,11 @@ export const refusedDialPart = (target: string): LeftOut => ({
   why: 'only the first run of the tests reaches the outside, so it was refused',
 });
 
+export const droppedLinesPart = (path: string): LeftOut => ({
+  what: `the lines that workers append to ${path}`,
+  why: 'without a sandbox only the first run of the tests appends to an older file, so they were dropped',
+});
+
 export const failedBehindLandlock = (error: string): UntestedReason => ({
   cause: 'test-setup',
   why: `its test failed with "${error}" in a worker, where native code and other programs cannot connect to your other servers`,
