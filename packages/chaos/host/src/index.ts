@@ -39,6 +39,7 @@ export {
 export { followOutput, lastLinesOf } from './processes/last-words.ts';
 export { type Launch, settle, standingFor, startService } from './processes/launch.ts';
 export { unixListeners } from './processes/unix-listeners.ts';
+export { decodeUtf8, readText } from './read-text.ts';
 export { LogFile } from './processes/log-file.ts';
 export type { MaskLog } from './secrets/mask.ts';
 export { isLauncher, mainProcessesOf } from './processes/main-processes.ts';

@@ -8,7 +8,6 @@ export { extending, isInvariant, isListed, type Scope } from './configuration/ex
 export { applicationSuites, MARK, marksIn } from './configuration/from-init.ts';
 export { installedSchema, schemaFileName, schemaText } from './configuration/json-schema.ts';
 export { fromFile, readConfiguration } from './configuration/read.ts';
-export { decodeUtf8, readText } from './configuration/read-text.ts';
 export { alertsOf } from './configuration/safety.ts';
 export { type Configuration, settingNames } from './configuration/schema.ts';
 export type { Retention } from './configuration/serve-fields.ts';

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readText } from '@qflow/host';
 import { resolve } from 'node:path';
 import type { ProxyServer } from '@qflow/environments/toxiproxy';
 import type { Io } from '@qflow/runner/terminal';
@@ -71,7 +71,7 @@ const refusals: Readonly<Record<string, (port: number, host?: string) => string>
 
 function jsonIn(file: string): unknown {
   try {
-    return JSON.parse(readFileSync(file, 'utf8'));
+    return JSON.parse(readText(file, '.'));
   } catch (error) {
     throw new WrongValue(`--config ${file} cannot be read: ${(error as Error).message}`);
   }

@@ -1,5 +1,5 @@
 import { runInNewContext } from 'node:vm';
-import { decodeUtf8 } from '@qflow/runner';
+import { decodeUtf8 } from '@qflow/host';
 import { parse } from 'yaml';
 
 export type Fields = Readonly<Record<string, unknown>>;

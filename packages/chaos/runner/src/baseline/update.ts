@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type ChaosTestResults, lackingDamage, nameMatcher } from '@qflow/core';
-import { readText } from '../configuration/read-text.ts';
+import { readText } from '@qflow/host';
 import { replaceFile } from '../results/replace-file.ts';
 import { Unwritten } from '../results/run-directory.ts';
 import { coverageAfter } from './coverage.ts';

@@ -3,7 +3,7 @@ import { Misuse } from '@qflow/core';
 import { type Document, isMap, isScalar, LineCounter, parseDocument, type YAMLParseError } from 'yaml';
 import { withTextAsTyped } from './as-typed.ts';
 import { marksIn } from './from-init.ts';
-import { readText } from './read-text.ts';
+import { readText } from '@qflow/host';
 
 /** Names and places in lists, from the whole file inwards. */
 export type Path = readonly (string | number)[];

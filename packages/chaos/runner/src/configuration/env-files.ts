@@ -3,7 +3,7 @@ import { parse } from 'dotenv';
 import { mapPrograms, type Remarks } from './compose-forms.ts';
 import type { Path } from './document.ts';
 import { type Fields, isFields } from './fields.ts';
-import { readText } from './read-text.ts';
+import { readText } from '@qflow/host';
 
 interface Variable {
   readonly value: string;

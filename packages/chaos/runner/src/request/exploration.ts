@@ -7,7 +7,7 @@ import {
   type Target,
 } from '@qflow/core';
 import { qflowExtension } from '@qflow/plugin';
-import { readText } from '../configuration/read-text.ts';
+import { readText } from '@qflow/host';
 import type { RunFlags } from '../terminal/run-flags.ts';
 import { entryOf } from './other-build.ts';
 import { type SeedRange, seedRangeOf } from './seed-range.ts';

@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { readText } from '@qflow/host';
 import { Misuse } from '@qflow/core';
 import type { Io } from '../terminal/io.ts';
 import type { RunFlags } from '../terminal/run-flags.ts';
@@ -48,7 +47,7 @@ export function shardOf(
     throw refuse('all shards of a run need the same seed, so add --seed, such as the number of the CI run');
   }
   const texts = [flags.config, flags.runConfiguration].map(
-    (file) => file && readFileSync(resolve(workingDirectory, file), 'utf8').replaceAll('\r', ''),
+    (file) => file && readText(file, workingDirectory).replaceAll('\r', ''),
   );
   const filesDigest = createHash('sha256').update(texts.join('\0')).digest('hex').slice(0, 8);
   return { index, count, isPrinted: flags.printShard === true, filesDigest };

@@ -64,7 +64,8 @@ function inPath(source: string, io: Io): readonly FoundShard[] {
   const path = resolve(io.workingDirectory, source);
   if (!existsSync(path)) return [];
   return (statSync(path).isDirectory() ? shardFilesIn(path, MAX_DEPTH) : [path]).flatMap((file) => {
-    const content = readFileSync(file, 'utf8');
+    // The log of a job may have any bytes, so only the byte order mark is dropped.
+    const content = new TextDecoder().decode(readFileSync(file));
     const shown = shownPath(file, io.workingDirectory);
     if (!file.endsWith('.json')) return inLog(content, shown, io);
     return { ...parsed(content, shown), ...(basename(file) === shardFile && { directory: dirname(file) }) };

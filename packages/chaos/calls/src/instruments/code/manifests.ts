@@ -1,5 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { decodeUtf8 } from '@qflow/host';
 
 export interface Package {
   /** As it is imported. */
@@ -18,8 +19,8 @@ export function packageOf(file: string): Package | undefined {
 
 /** Without peers, which a plugin has. */
 export const npmDependenciesOf = (folder: string): Promise<readonly string[]> =>
-  readFile(join(folder, 'package.json'), 'utf8')
-    .then((text) => Object.keys(JSON.parse(text).dependencies))
+  readFile(join(folder, 'package.json'))
+    .then((bytes) => Object.keys(JSON.parse(decodeUtf8(bytes, 'package.json')).dependencies))
     .catch(() => []);
 
 /** By the names under which they are imported, which need not be those of their distributions. Without extras. */

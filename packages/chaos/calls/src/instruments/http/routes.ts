@@ -1,6 +1,7 @@
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type CaseRun, messageOf } from '@qflow/core';
+import { decodeUtf8, readText } from '@qflow/host';
 import type { Application } from '@qflow/systems';
 import { escapeRegExp } from 'es-toolkit';
 import { parse } from 'yaml';
@@ -54,13 +55,13 @@ async function documentAt(source: string, run: CaseRun, application: Application
   if (!source.startsWith('{url}/')) {
     const path = resolve(application.hosting.directory, source);
     if (statSync(path).size > MOST_DOCUMENT_BYTES) throw new Error(`it is larger than ${MOST_DOCUMENT_BYTES / 1e6} MB`);
-    return readFileSync(path, 'utf8');
+    return readText(source, application.hosting.directory);
   }
   const request = { method: 'GET', url: source.slice('{url}'.length), headers: {}, body: Buffer.alloc(0) };
   const response = await replay(run, application, firstServerOf(run.cluster), request, DOCUMENT_WITHIN_MS);
   if (typeof response === 'string') throw new Error('the server does not respond');
   if (response.status !== 200) throw new Error(`the server responds with ${response.status}`);
-  return response.body.toString();
+  return decodeUtf8(response.body, 'the response');
 }
 
 /** `/orders/search` comes before `/orders/{id}`. */
