@@ -11,6 +11,7 @@ const mapValues = <Value>(
   values: Readonly<Record<string, Value>> | undefined,
   map: (value: Value, name: string) => unknown,
 ) => values && Object.fromEntries(Object.entries(values).map(([name, value]) => [name, map(value, name)]));
+const withoutLatest = (image: string): string => image.replace(/:latest$/, '');
 const isWithin = (outer: string, path: string): boolean => `${path}/`.startsWith(`${outer}/`);
 
 /** Rewrites a model so that it shares no name, port, network or writable data with the user's own project. */
@@ -26,25 +27,33 @@ export function isolate(model: Model, entry: ComposeDescription['entry']): Isola
   const hasFixedAddresses = (network: string): boolean =>
     services.some(([, { networks }]) => networks?.[network]?.ipv4_address ?? networks?.[network]?.ipv6_address);
 
-  /** A build gets a tag of its own, so that the user's tags keep their images. */
-  function imageOf(service: ModelService): object {
-    const builds = ([name, { build, image = `${model.name}-${name}` }]: [string, ModelService]) =>
-      build !== undefined && image.replace(/:latest$/, '') === service.image?.replace(/:latest$/, '');
-    const [name, builder] = services.find(([, one]) => one === service && one.build) ?? services.find(builds) ?? [];
-    if (builder === undefined) return {};
-    const tag = createHash('sha256')
-      .update(JSON.stringify([name, builder.build]))
-      .digest('hex')
-      .slice(0, 12);
+  /**
+   * A build gets a tag of its own, so that the user's tags keep their images. Undefined for an image that no service builds.
+   * @param user its own build comes first, since several services may build one name
+   */
+  function builtTagOf(wanted: string | undefined, user: ModelService): string | undefined {
+    const builders = services.filter(
+      ([name, { build, image = `${model.name}-${name}` }]) =>
+        build !== undefined && withoutLatest(image) === withoutLatest(wanted ?? ''),
+    );
+    const [name, builder] = builders.find(([, one]) => one === user) ?? builders[0] ?? [];
+    if (builder === undefined) return undefined;
+    const digest = createHash('sha256').update(JSON.stringify([name, builder.build]));
+    return `localhost/qflow-chaos-build:${digest.digest('hex').slice(0, 12)}`;
+  }
+
+  function imagesOf(service: ModelService, name: string): object {
+    const image = builtTagOf(service.image ?? `${model.name}-${name}`, service);
+    const build = service.build && { ...service.build, tags: undefined, cache_to: undefined };
     return {
-      image: `localhost/qflow-chaos-build:${tag}`,
-      pull_policy: 'never',
-      build: service.build && { ...service.build, tags: undefined, cache_to: undefined },
+      ...(image && { image, pull_policy: 'never', build }),
+      pre_start: service.pre_start?.map((hook) => ({ ...hook, image: builtTagOf(hook.image, service) ?? hook.image })),
     };
   }
 
-  function mountOf(mount: NonNullable<ModelService['volumes']>[number], copies: string): object {
+  function mountOf(mount: NonNullable<ModelService['volumes']>[number], user: ModelService, copies: string): object {
     const { type, source = '' } = mount;
+    if (type === 'image') return { ...mount, source: builtTagOf(source, user) ?? source };
     if (type !== 'bind') return mount;
     const index = copied.findIndex((outer) => isWithin(outer, source));
     if (index < 0) return { ...mount, read_only: true };
@@ -85,11 +94,11 @@ export function isolate(model: Model, entry: ComposeDescription['entry']): Isola
         })),
         services: mapValues(model.services, (service, name) => ({
           ...service,
-          ...imageOf(service),
+          ...imagesOf(service, name),
           ...{ container_name: undefined, profiles: undefined, logging: { driver: 'json-file' } },
           labels: { ...service.labels, ...labels },
           ports: entry.filter((one) => one.service === name).map(({ port }) => `127.0.0.1::${port}`),
-          volumes: service.volumes?.map((mount) => mountOf(mount, copies)),
+          volumes: service.volumes?.map((mount) => mountOf(mount, service, copies)),
           networks: mapValues(service.networks, (network) => ({
             ...network,
             aliases: [...new Set([...(network?.aliases ?? []), service.container_name ?? name])],

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { WrongSetting } from '@qflow/systems';
 import { readDocker } from './docker-program.ts';
+import { filesOf } from './files.ts';
 import type { ComposeSource } from './schema.ts';
 
 type ByName<Value> = Readonly<Record<string, Value>>;
@@ -54,6 +55,8 @@ export interface ModelService {
   }[];
   readonly tmpfs?: readonly string[];
   readonly secrets?: readonly { readonly source: string; readonly target?: string }[];
+  /** Compose has written the `image` of the service into each hook that names none. */
+  readonly pre_start?: readonly { readonly image?: string }[];
   readonly healthcheck?: object;
   readonly restart?: string;
   readonly scale?: number;
@@ -68,20 +71,11 @@ export async function readModel(
   const missing = [...file, ...envFile].find((path) => !existsSync(resolve(directory, path)));
   if (missing !== undefined) throw new Error(`there is no file ${resolve(directory, missing)}`);
   const flags = [
-    ...[...file, ...overrideOf(file, directory)].map((path) => `--file=${resolve(directory, path)}`),
+    ...filesOf(file, envFile, directory).map((path) => `--file=${path}`),
     ...envFile.map((path) => `--env-file=${path}`),
     ...profiles.map((name) => `--profile=${name}`),
   ];
   return { services: {}, ...JSON.parse(await readDocker(['compose', ...flags, 'config', '--format=json'], directory)) };
-}
-
-/** A plain `up` adds the override file beside a file of the standard name. */
-function overrideOf([file = '', ...others]: readonly string[], directory: string): readonly string[] {
-  const [, stem] = /^((?:.*\/)?(?:docker-)?compose)\.ya?ml$/.exec(file) ?? [];
-  if (stem === undefined || others.length > 0) return [];
-  return [`${stem}.override.yml`, `${stem}.override.yaml`]
-    .filter((path) => existsSync(resolve(directory, path)))
-    .slice(0, 1);
 }
 
 export const replicasOf = ({ scale, deploy }: ModelService): number => scale ?? deploy?.replicas ?? 1;
