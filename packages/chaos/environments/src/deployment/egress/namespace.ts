@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import { rm } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { OpenPort, ProcessIdentity } from '@qflow/core';
 import {
@@ -88,7 +89,8 @@ export async function openNamespace(
   return {
     ...opened,
     holder: identity,
-    close,
+    // The rest goes with the data of the deployment.
+    close: () => close().finally(() => files && rm(files.scratch, { recursive: true, force: true }).catch(() => undefined)),
     refresh: () => call('refresh'),
     unnamed: () => call('unnamed'),
     listen: (address) => call('listen', address),

@@ -17,6 +17,7 @@ import {
   readdirSync,
   readFileSync,
   realpathSync,
+  statfsSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
@@ -33,7 +34,7 @@ export interface PrivateFilesRequest {
   readonly writable: readonly string[];
   /** These folders and sockets stay those of the machine. */
   readonly shared: readonly string[];
-  /** A folder that does not exist yet. It takes the changes, on disk only with an old kernel. */
+  /** A folder that does not exist yet. It takes the changes, on its disk where an overlay can use that. */
   readonly scratch: string;
 }
 
@@ -54,6 +55,9 @@ function mountTable(): ReadonlyMap<string, string> {
 /** Before Linux 6.6, tmpfs lacks the attributes that an overlay needs to replace a folder. */
 const hasTmpfsAttributes = (): boolean => release().localeCompare('6.6', 'en', { numeric: true }) >= 0;
 
+/** The types of ext4, XFS and Btrfs (statfs(2)). Others may not carry an upper layer, such as the overlay of a container, or NFS. */
+const DISKS = [0xef53, 0x5846_5342, 0x9123_683e];
+
 export class PrivateFiles {
   /** Where the copy lies for this process, which keeps the machine's own files. */
   readonly root: string;
@@ -71,7 +75,8 @@ export class PrivateFiles {
   async build(): Promise<void> {
     const { shared, scratch } = this.#request;
     mkdirSync(scratch, { mode: 0o700 });
-    if (hasTmpfsAttributes()) await mount('-t', 'tmpfs', 'none', scratch);
+    // One appended line copies a whole log into the upper layer, so memory is the second choice.
+    if (!DISKS.includes(statfsSync(scratch).type) && hasTmpfsAttributes()) await mount('-t', 'tmpfs', 'none', scratch);
     mkdirSync(this.root);
     await mount('-t', 'tmpfs', 'none', this.root);
     await this.#copyFolder('/');
@@ -108,10 +113,11 @@ export class PrivateFiles {
     prepareUpperLayer(path, join(layer, 'upper'), directory, writable);
     // Relative names keep the commas and colons of a path out of the options.
     symlinkSync(path, join(layer, 'lower'));
-    const options = 'lowerdir=lower,upperdir=upper,workdir=work,userxattr';
+    // Without `volatile`, each copy and the end of the mount would wait for the disk.
+    const options = 'lowerdir=lower,upperdir=upper,workdir=work,userxattr,volatile';
     await run(['mount', '-n', '-t', 'overlay', 'overlay', '-o', options, join(this.root, path)], '', layer);
-    // The kernel gives this folder no rights, so a layer on disk could not be deleted.
-    chmodSync(join(layer, 'work/work'), 0o700);
+    // The kernel gives these folders no rights, so a layer on disk could not be deleted.
+    for (const folder of ['', 'incompat', 'incompat/volatile']) chmodSync(join(layer, 'work/work', folder), 0o700);
   }
 
   /** Its mount point is there already. */
