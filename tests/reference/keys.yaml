@@ -72,7 +72,7 @@ target:
   tests: In place of `start`, the command of [tests that call the application in their own process](../tests.md).
   traffic: A command whose [requests are recorded](../traffic.md) for `races` and `calls`, or `manual`.
   outside: The [hosts that the application may call](../outside.md), each with `stub`, `record`, `refuse` or a map. All others are refused.
-  allowOutsideCalls: Consent that the run repeats real outside calls. With `outside`, it covers only the programs that nothing can guard on this machine.
+  allowOutsideCalls: Consent that the run repeats real outside calls. With `outside`, it covers only Unix sockets, and the programs that nothing can guard on this machine.
   readState: Services that the run has not started, and whose data `races` and `calls` may read.
   cas: A store's request that sets `{value}` only where `{expected}` is.
   mismatch: Text in the response to `cas` which means that another value was there.

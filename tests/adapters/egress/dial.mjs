@@ -25,6 +25,12 @@ const kinds = {
     await once(server, 'listening');
     await tcp(server.address().port);
   },
+  unix: () => once(connect(process.env.SOCKET), 'connect'),
+  async 'own-unix'() {
+    const server = createServer().listen(`${process.env.SOCKET}.own`);
+    await once(server, 'listening');
+    await once(connect(server.address()), 'connect');
+  },
   // With -I, Python loads no adapter.
   child: async () => tcp(Number(await once(spawn('python3', ['-Ic', SERVER]).stdout, 'data'))),
   async listen() {

@@ -24,6 +24,16 @@ def own():
         tcp(server.getsockname()[1])
 
 
+def unix():
+    socket.socket(socket.AF_UNIX).connect(os.environ["SOCKET"])
+
+
+def own_unix():
+    path = os.environ["SOCKET"] + ".own"
+    with socket.create_server(path, family=socket.AF_UNIX):
+        socket.socket(socket.AF_UNIX).connect(path)
+
+
 def child():
     # With -I, Python loads no adapter.
     server = subprocess.Popen([sys.executable, "-I", __file__, "listen"], stdout=subprocess.PIPE)
@@ -41,6 +51,8 @@ KINDS = {
     "udp-connect": connect_udp,
     "udp": lambda port: connect_udp(port).send(b"count"),
     "own": own,
+    "unix": unix,
+    "own-unix": own_unix,
     "child": child,
     "listen": listen,
     "fork": lambda: os.wait() if os.fork() else os._exit(0),

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { statSync, truncateSync, writeFileSync } from 'node:fs';
+import { statSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { outside } from '../node/outside.ts';
 import { decoy } from '../python/decoy.ts';
@@ -41,6 +41,18 @@ describe.each([
     expect(addresses()).toEqual([]);
     expect(pids()).toEqual([sibling.child.pid, expect.any(Number)]);
     await sibling;
+  });
+
+  test('has an older Unix socket refused and logged, and reaches its own', async () => {
+    const older = guarded();
+    const { seen } = await decoy({ path: older.socket });
+    const { run, socket, addresses } = guarded({ sockets: { listening: [], beforeMs: Date.now() + 1 } });
+    symlinkSync(older.socket, socket);
+
+    const said = await run(...dial, 'unix', 'own-unix');
+
+    expect(said).toEqual([expect.stringMatching(`^ECONNREFUSED .*${older.socket}.* under "services"`), 'passed']);
+    expect([addresses(), seen.connections]).toEqual([[older.socket], 0]);
   });
 
   test('without "outside" connects as ever, and logs each address once', async () => {

@@ -38,10 +38,7 @@ export {
 } from './processes/identity.ts';
 export { followOutput, lastLinesOf } from './processes/last-words.ts';
 export { type Launch, settle, standingFor, startService } from './processes/launch.ts';
-export { unixListeners } from './processes/unix-listeners.ts';
-export { decodeUtf8, readText } from './read-text.ts';
 export { LogFile } from './processes/log-file.ts';
-export type { MaskLog } from './secrets/mask.ts';
 export { isLauncher, mainProcessesOf } from './processes/main-processes.ts';
 export { processesMarked, variableOf } from './processes/marked-processes.ts';
 export { markOf, markVariable } from './processes/marks.ts';
@@ -74,10 +71,13 @@ export {
   spawnProcess,
 } from './processes/spawned-process.ts';
 export { tagFor, tagOf, tagWrapper } from './processes/tags.ts';
+export { unixListeners } from './processes/unix-listeners.ts';
 export { isWriterOf } from './processes/writer.ts';
 export { type Channel, channelTo } from './programs/channel.ts';
 export { ProgramFailed, runProgram } from './programs/run-program.ts';
+export { decodeUtf8, readText } from './read-text.ts';
 export { pathInRepository } from './repository-path.ts';
+export type { MaskLog } from './secrets/mask.ts';
 export { hostCommands } from './undo/commands/host-commands.ts';
 export { type HaltedRun, untilStopped } from './undo/halted-runs.ts';
 export { type Halting, haltRuns, mayUse, type Reach, reachOf, resumeRuns } from './undo/halting.ts';

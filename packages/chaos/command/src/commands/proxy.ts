@@ -1,6 +1,6 @@
-import { readText } from '@qflow/host';
 import { resolve } from 'node:path';
 import type { ProxyServer } from '@qflow/environments/toxiproxy';
+import { readText } from '@qflow/host';
 import type { Io } from '@qflow/runner/terminal';
 import { WrongValue } from '@qflow/runner/terminal';
 

@@ -73,6 +73,19 @@ describe("the run's own project", () => {
     expect(worker.image).toBe(web.image);
   });
 
+  test('gives that tag to the hooks and the mounts that name the image', () => {
+    const pre_start = [{ image: 'app' }, { image: 'busybox' }, {}];
+    const { web, worker } = isolated(
+      modelOf({
+        web: { build: {}, image: 'app', pre_start },
+        worker: { image: 'other', pre_start, volumes: [{ type: 'image', source: 'app' }] },
+      }),
+    ).services;
+    const hooks = [{ image: web.image }, { image: 'busybox' }, {}];
+    expect([web.pre_start, worker.pre_start]).toEqual([hooks, hooks]);
+    expect([worker.image, worker.volumes[0].source]).toEqual(['other', web.image]);
+  });
+
   test('takes no volumes from a container outside', () => {
     expect(() => isolated(modelOf({ web: { volumes_from: ['container:db'] } }))).toThrow('"volumes_from" of web');
   });

@@ -6,7 +6,10 @@ import { tried } from '@qflow/host/child';
 
 // Both lists are in the order in which Compose looks for them.
 export const COMPOSE_FILES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
-export const OVERRIDE_FILES = ['compose', 'docker-compose'].flatMap((stem) => [`${stem}.override.yml`, `${stem}.override.yaml`]);
+export const OVERRIDE_FILES = ['compose', 'docker-compose'].flatMap((stem) => [
+  `${stem}.override.yml`,
+  `${stem}.override.yaml`,
+]);
 
 /**
  * The files that a plain `docker compose up` merges in the folder of a lone file, as absolute paths.
@@ -16,7 +19,9 @@ export function filesOf(named: readonly string[], envFiles: readonly string[], d
   const [file, ...others] = named.map((path) => resolve(directory, path));
   if (file === undefined || others.length > 0) return named.map((path) => resolve(directory, path));
   const inFolder = (name: string): string => resolve(dirname(file), name);
-  const texts = (envFiles.length > 0 ? envFiles : [inFolder('.env')]).map((path) => tried(() => readText(path, directory)));
+  const texts = (envFiles.length > 0 ? envFiles : [inFolder('.env')]).map((path) =>
+    tried(() => readText(path, directory)),
+  );
   const { COMPOSE_FILE = '', COMPOSE_PATH_SEPARATOR } = { ...parseEnv(texts.join('\n')), ...process.env };
   const listed = COMPOSE_FILE.split(COMPOSE_PATH_SEPARATOR || delimiter).map(inFolder);
   if (listed.length > 1 && listed[0] === file) return listed;

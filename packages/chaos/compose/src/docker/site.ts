@@ -55,5 +55,7 @@ export async function saveLogs(site: Site): Promise<void> {
     return [index < 0 ? id : unnamed.splice(index, 1)[0]!.Id, node.name] as const;
   });
   const all = [...nodes, ...unnamed.map((job) => [job.Id, serviceOf(job)] as const)];
-  await Promise.all(all.map(([container, name]) => container && logs.save(container, folder, name, site.request.maskLog)));
+  await Promise.all(
+    all.map(([container, name]) => container && logs.save(container, folder, name, site.request.maskLog)),
+  );
 }

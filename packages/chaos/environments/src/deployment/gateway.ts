@@ -14,7 +14,11 @@ export function leadTo(server: Server, address: Address): void {
 export function forward(inner: Socket, to: Address | { readonly path: string }): Socket {
   // The end of a request is not the end of its answer.
   inner.allowHalfOpen = true;
-  const outer = connect({ ...('path' in to ? to : { host: to.host, port: to.port }), noDelay: true, allowHalfOpen: true });
+  const outer = connect({
+    ...('path' in to ? to : { host: to.host, port: to.port }),
+    noDelay: true,
+    allowHalfOpen: true,
+  });
   inner.setNoDelay(true);
   // A Unix socket has no reset.
   const cut = (socket: Socket) => ('path' in to ? socket.destroy() : socket.resetAndDestroy());

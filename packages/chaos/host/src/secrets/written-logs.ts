@@ -39,7 +39,9 @@ export class WrittenLogs {
   async maskAnew(): Promise<void> {
     const { learned } = this.#mask;
     if (this.#isSearching || learned === undefined || learned.size === this.#searchedCredentials) return;
-    const fresh = [...learned].slice(this.#searchedCredentials).map((one) => (isQuotedWord(one) ? one.slice(1, -1) : one));
+    const fresh = [...learned]
+      .slice(this.#searchedCredentials)
+      .map((one) => (isQuotedWord(one) ? one.slice(1, -1) : one));
     const pattern = new RegExp(fresh.flatMap(spellings).filter(Boolean).map(escapeRegExp).join('|'));
     this.#searchedCredentials = learned.size;
     this.#isSearching = true;
@@ -51,11 +53,12 @@ export class WrittenLogs {
     await using file = await open(path, 'r+');
     const { ino, size } = await file.stat();
     if (ino !== this.#inodes.get(path)) return void this.#inodes.delete(path);
-    for (let offset = 0; offset < size; ) {
+    for (let offset = 0; offset < size;) {
       const lines = await linesAt(file, offset, size);
       if (lines === '') return;
       // No line changes its length, since the lines after it stay where they are.
-      const masked = (line: string) => (pattern.test(line) ? this.#mask(line).padEnd(line.length).slice(0, line.length) : line);
+      const masked = (line: string) =>
+        pattern.test(line) ? this.#mask(line).padEnd(line.length).slice(0, line.length) : line;
       if (pattern.test(lines)) await file.write(lines.split('\n').map(masked).join('\n'), offset, 'latin1');
       offset += lines.length;
     }

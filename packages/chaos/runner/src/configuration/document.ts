@@ -1,9 +1,9 @@
 import { extname } from 'node:path';
 import { Misuse } from '@qflow/core';
+import { readText } from '@qflow/host';
 import { type Document, isMap, isScalar, LineCounter, parseDocument, type YAMLParseError } from 'yaml';
 import { withTextAsTyped } from './as-typed.ts';
 import { marksIn } from './from-init.ts';
-import { readText } from '@qflow/host';
 
 /** Names and places in lists, from the whole file inwards. */
 export type Path = readonly (string | number)[];

@@ -1,9 +1,9 @@
 import { Misuse } from '@qflow/core';
+import { readText } from '@qflow/host';
 import { parse } from 'dotenv';
 import { mapPrograms, type Remarks } from './compose-forms.ts';
 import type { Path } from './document.ts';
 import { type Fields, isFields } from './fields.ts';
-import { readText } from '@qflow/host';
 
 interface Variable {
   readonly value: string;

@@ -6,8 +6,8 @@ import {
   runConfigurationSchema,
   type Target,
 } from '@qflow/core';
-import { qflowExtension } from '@qflow/plugin';
 import { readText } from '@qflow/host';
+import { qflowExtension } from '@qflow/plugin';
 import type { RunFlags } from '../terminal/run-flags.ts';
 import { entryOf } from './other-build.ts';
 import { type SeedRange, seedRangeOf } from './seed-range.ts';

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { readText } from '@qflow/host';
 import { Misuse } from '@qflow/core';
+import { readText } from '@qflow/host';
 import type { Io } from '../terminal/io.ts';
 import type { RunFlags } from '../terminal/run-flags.ts';
 

@@ -24,7 +24,9 @@ def install() -> None:
             "os.rename": _on_rename,
             "os.remove": _on_remove,
             "os.rmdir": lambda path, folder: _tell_if_older(entry_of(path, folder), "remove"),
-            "os.truncate": lambda file, _: None if isinstance(file, int) else _tell_if_older(content_of(file), "replace"),
+            "os.truncate": lambda file, _: (
+                None if isinstance(file, int) else _tell_if_older(content_of(file), "replace")
+            ),
             "os.mkdir": lambda path, _mode, folder: _on_change(path, folder, replaces=False),
             "sqlite3.connect": lambda path: _on_change(path, replaces=False),
         }

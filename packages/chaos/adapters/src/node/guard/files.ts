@@ -40,7 +40,8 @@ const writes = (flags: unknown) =>
     : typeof flags === 'string' && /[wa+]/.test(flags);
 
 function howOf(flags: string | number): How | undefined {
-  const has = (letter: string, bit: number) => (typeof flags === 'number' ? (flags & bit) !== 0 : flags.includes(letter));
+  const has = (letter: string, bit: number) =>
+    typeof flags === 'number' ? (flags & bit) !== 0 : flags.includes(letter);
   if (has('x', O_EXCL)) return undefined;
   return has('a', O_APPEND) && !has('w', O_TRUNC) ? 'append' : 'replace';
 }
@@ -99,7 +100,11 @@ const CHANGES: Readonly<Record<string, Change>> = {
   rmdir: { ...ENTRY, how: () => 'remove' },
   'lchown lutimes': ENTRY,
   'link symlink': { pathsOf: ([, path]) => [entry(path)] },
-  'copyFile cp': { pathsOf: ([source, target]) => copiesOf(absolute(source), absolute(target)), replaces: () => true, how: () => 'replace' },
+  'copyFile cp': {
+    pathsOf: ([source, target]) => copiesOf(absolute(source), absolute(target)),
+    replaces: () => true,
+    how: () => 'replace',
+  },
   rename: { pathsOf: ([from, to]) => [entry(from), entry(to)], replaces: () => true, how: () => 'replace' },
   mkdir: { pathsOf: ([path]) => [entry(path)].filter((one) => !statsOf(one)) },
   mkdtemp: { pathsOf: () => [], after: noteTemporary },

@@ -33,7 +33,8 @@ export const isOfChild = (to: Destination): boolean =>
   !mayBeOfCase() && isLoopback(to) && isPortOfChild(Number(to.port));
 
 /** In the spelling of the tool. */
-const targetOf = (to: Destination): string => (isLoopback(to) ? `localhost:${to.port}` : (machineSocketAt(to.path) ?? addressOf(to)));
+const targetOf = (to: Destination): string =>
+  isLoopback(to) ? `localhost:${to.port}` : (machineSocketAt(to.path) ?? addressOf(to));
 
 /** `egress` decides about each host, and about the Unix sockets of the machine. */
 const isUnderEgress = ({ path }: Destination): boolean => !path || machineSocketAt(path) !== undefined;

@@ -31,4 +31,5 @@ export class Attempts {
 }
 
 /** The application chooses the name, and a terminal shows it. */
-const printable = (host: string): string => host.slice(0, 253).replace(host.startsWith('/') ? /\p{C}/gu : /[^\p{L}\p{N}_.:%-]/gu, '?');
+const printable = (host: string): string =>
+  host.slice(0, 253).replace(host.startsWith('/') ? /\p{C}/gu : /[^\p{L}\p{N}_.:%-]/gu, '?');

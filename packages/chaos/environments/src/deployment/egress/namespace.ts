@@ -1,6 +1,6 @@
 import { once } from 'node:events';
-import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { rm } from 'node:fs/promises';
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { resolve } from 'node:path';
 import type { OpenPort, ProcessIdentity } from '@qflow/core';
 import {
@@ -90,7 +90,8 @@ export async function openNamespace(
     ...opened,
     holder: identity,
     // The rest goes with the data of the deployment.
-    close: () => close().finally(() => files && rm(files.scratch, { recursive: true, force: true }).catch(() => undefined)),
+    close: () =>
+      close().finally(() => files && rm(files.scratch, { recursive: true, force: true }).catch(() => undefined)),
     refresh: () => call('refresh'),
     unnamed: () => call('unnamed'),
     listen: (address) => call('listen', address),

@@ -115,9 +115,9 @@ export class EgressPolicy {
   #relay(inner: Socket, dialled: Dialled): void {
     const { host, port } = dialled;
     const passes = (): boolean => this.#passing === 'all' || this.#passing.includes(targetOf(dialled));
-    const refuse = (): void => void (port === undefined ? inner.destroy() : inner.resetAndDestroy());
+    const refuse = () => (port === undefined ? inner.destroy() : inner.resetAndDestroy());
     this.attempts.add(dialled);
-    if (!passes()) return refuse();
+    if (!passes()) return void refuse();
 
     const outer = forward(inner, port === undefined ? { path: host } : { host, port });
     this.#sockets.add(inner.once('close', () => this.#sockets.delete(inner)));

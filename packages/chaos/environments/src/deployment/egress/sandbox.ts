@@ -24,7 +24,8 @@ export const privateFilesOf = (
   directory,
   writable: [homedir(), tmpdir(), '/var/tmp'],
   shared: [deployment, ...sockets],
-  scratch: join(deployment, 'node-1', `sandbox-${number}`),
+  // The results may lie in the project, and the runners of other workers look for no tests in a folder of this name.
+  scratch: join(deployment, 'node-1', 'node_modules', `sandbox-${number}`),
 });
 
 const opened = (server: Server): OpenPort => ({

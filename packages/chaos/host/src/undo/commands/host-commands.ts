@@ -9,8 +9,8 @@ import {
   type ProgramExit,
 } from '@qflow/core';
 import { findProgram } from '../../processes/find-program.ts';
-import type { MaskLog } from '../../secrets/mask.ts';
 import { tagFor } from '../../processes/tags.ts';
+import type { MaskLog } from '../../secrets/mask.ts';
 import { noteIn } from '../journal-lines.ts';
 import { stateDirectory } from '../state-directory.ts';
 import { type Guard, type GuardOptions, openGuard } from './guard.ts';

@@ -120,7 +120,16 @@ export async function prepareServices(
   const hasEgress = normalHost(nodes[0]!.place.host) === 'localhost' && (refusesOutside || tapsCalls);
   const refusesSockets = refusesOutside && !description.allowOutsideCalls;
   const egress: OpenEgress = hasEgress
-    ? await openEgress({ rules, refusesOutside, refusesSockets, services: services ?? [], nodes, linkAddress, trafficPort, secrets })
+    ? await openEgress({
+        rules,
+        refusesOutside,
+        refusesSockets,
+        services: services ?? [],
+        nodes,
+        linkAddress,
+        trafficPort,
+        secrets,
+      })
     : { byNode: [] };
   const { outside } = egress;
   // The tests need the real results of the start, such as a customer that a seed creates.

@@ -99,7 +99,7 @@ function putBack(path: string, { stats, content }: Kept): void {
   // A file that is still there keeps its inode, since another program may hold it open.
   if (now !== undefined && !(now.isFile() && stats.isFile())) rmSync(path);
   mkdirSync(dirname(path), { recursive: true });
-  if (typeof content === 'string') return symlinkSync(content, path);
+  if (typeof content === 'string') return void symlinkSync(content, path);
   writeFileSync(path, content, { mode: stats.mode });
   chmodSync(path, stats.mode);
   utimesSync(path, stats.atime, stats.mtime);

@@ -253,7 +253,8 @@ export class RoundWorker implements Follower {
   async #readRefusals(): Promise<void> {
     const { application, run } = this.#worker.instruments;
     if (!this.#round.confinement.sandbox || run.signal.aborted) return;
-    for (const { host, port } of await unnamedIn(application, run.cluster)) this.#refuses(host.startsWith('/') ? host : `${host}:${port ?? 443}`);
+    for (const { host, port } of await unnamedIn(application, run.cluster))
+      this.#refuses(host.startsWith('/') ? host : `${host}:${port ?? 443}`);
   }
 
   #giveUp(key: string, untestedReason: UntestedReason): void {

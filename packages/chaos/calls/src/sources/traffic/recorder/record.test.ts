@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type CaseRun, type Cluster, endpointsIn, rehearsal, valuesOfEvents } from '@qflow/core';
@@ -84,6 +84,17 @@ test('without a terminal, a request ends a manual recording', async () => {
   });
 
   expect(seen).toEqual(['/a']);
+});
+
+test('an OpenAPI document may begin with a byte order mark', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'openapi-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const openapi = join(folder, 'openapi.json');
+  writeFileSync(openapi, `\ufeff${JSON.stringify({ paths })}`);
+
+  const { seen } = await recorded({ run: script(`await post('/cards/ann')`), openapi });
+
+  expect(seen).toEqual(['POST /cards/{id}']);
 });
 
 test('an OpenAPI document names the requests, and the writes that never came', async () => {

@@ -74,7 +74,7 @@ export class PrivateFiles {
   /** @throws Error where the project cannot be copied */
   async build(): Promise<void> {
     const { shared, scratch } = this.#request;
-    mkdirSync(scratch, { mode: 0o700 });
+    mkdirSync(scratch, { recursive: true, mode: 0o700 });
     // One appended line copies a whole log into the upper layer, so memory is the second choice.
     if (!DISKS.includes(statfsSync(scratch).type) && hasTmpfsAttributes()) await mount('-t', 'tmpfs', 'none', scratch);
     mkdirSync(this.root);
