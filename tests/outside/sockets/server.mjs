@@ -25,6 +25,6 @@ createServer(async (request, response) => {
     await ways[WAY]();
     response.writeHead(201).end();
   } catch {
-    response.writeHead(500).end();
+    response.writeHead(424).end();
   }
 }).listen(Number(PORT), '127.0.0.1');

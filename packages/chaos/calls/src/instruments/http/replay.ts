@@ -33,7 +33,7 @@ export async function replay(
   const signal = AbortSignal.any([run.signal]);
   const response = upstream === undefined ? 'broken' : await send(upstream, request, withinMs, signal);
   // A replayed login gets a token that the recording has not seen.
-  if (typeof response !== 'string' && application.requests.traffic) learnCredentials(application, response);
+  if (typeof response !== 'string' && application.requests.traffic) learnCredentials(application, response, 'replay');
   run.signal.throwIfAborted();
   run.heartbeat?.();
   return response;

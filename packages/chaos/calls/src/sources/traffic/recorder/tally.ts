@@ -24,7 +24,7 @@ export class Tally {
 
   see<Message extends HttpRequest | Forwarded>(message: Message): Message {
     this.lastMs = performance.now();
-    if (typeof message !== 'string') learnCredentials(this.#application, message);
+    if (typeof message !== 'string') learnCredentials(this.#application, message, 'recording');
     return message;
   }
 }
