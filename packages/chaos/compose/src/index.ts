@@ -1,4 +1,3 @@
-export { COMPOSE_FILES, OVERRIDE_FILES } from './description/files.ts';
 export { composeHosting } from './description/hosting.ts';
 export { docker } from './docker/docker.ts';
 export { composePlugin } from './plugin.ts';

@@ -1,3 +1,4 @@
+export { readText } from '@qflow/host';
 export { noteOnUpgrade } from './baseline/migrate.ts';
 export { baselineOf } from './baseline/read.ts';
 export { updateBaseline } from './baseline/update.ts';

@@ -1,10 +1,15 @@
 import { join } from 'node:path';
-import { COMPOSE_FILES, OVERRIDE_FILES } from '@qflow/compose';
 import { type Fields, fieldsOf, listOf, parsed, stringOf } from './parse.ts';
 import type { Project } from './project.ts';
 import { marked, type Proposal } from './proposal.ts';
 import { serverOf, withoutPreset } from './servers.ts';
 
+/** In the order in which Compose looks for them. */
+const fileNames = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
+const overrideNames = ['compose', 'docker-compose'].flatMap((stem) => [
+  `${stem}.override.yml`,
+  `${stem}.override.yaml`,
+]);
 /** Of databases, caches and brokers, which take no HTTP requests. */
 const otherPorts = [1025, 1433, 2181, 3306, 4222, 5432, 5672, 6379, 9042, 9092, 11211, 27017];
 /** These have an HTTP port, and only accompany an application. */
@@ -35,9 +40,9 @@ export interface ComposeFile {
 
 /** Reads the file and its override file itself, so that it works without Docker. */
 export function composeFileOf(project: Project): ComposeFile | undefined {
-  const file = project.first(...COMPOSE_FILES);
+  const file = project.first(...fileNames);
   if (file === undefined) return undefined;
-  const override = project.first(...OVERRIDE_FILES);
+  const override = project.first(...overrideNames);
   const merged = new Map<string, Fields>();
   for (const path of override === undefined ? [file] : [file, override]) {
     try {

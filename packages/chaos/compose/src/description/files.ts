@@ -5,8 +5,8 @@ import { readText } from '@qflow/host';
 import { tried } from '@qflow/host/child';
 
 // Both lists are in the order in which Compose looks for them.
-export const COMPOSE_FILES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
-export const OVERRIDE_FILES = ['compose', 'docker-compose'].flatMap((stem) => [
+const COMPOSE_FILES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
+const OVERRIDE_FILES = ['compose', 'docker-compose'].flatMap((stem) => [
   `${stem}.override.yml`,
   `${stem}.override.yaml`,
 ]);

@@ -1,8 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { type KeptWorld, Misuse, printCorpus, worldsOfCorpus } from '@qflow/core';
-import { readText } from '@qflow/host';
-import { type RunRequest, replaceFile } from '@qflow/runner';
+import { type RunRequest, readText, replaceFile } from '@qflow/runner';
 
 /** The worlds that a search begins with: those of its file, or else of its target. @throws Misuse */
 export async function firstWorlds(

@@ -188,7 +188,8 @@ def _check_foreign(name: str, port: object, is_native: bool = False) -> None:
     if not is_named:
         egress_log.log_address(name, port, is_refused, is_native)
     if is_refused:
-        fix = 'Start its server under "services"' if name.startswith("/") else 'Add it under "outside"'
-        raise ConnectionRefusedError(ECONNREFUSED, f"qflow-chaos refuses {target}. {fix}.")
+        if name.startswith("/"):
+            raise ConnectionRefusedError(ECONNREFUSED, f'qflow-chaos refuses {name}. Run its server under "services".')
+        raise ConnectionRefusedError(ECONNREFUSED, f'qflow-chaos refuses {target}. Add it under "outside".')
     if run.pass_file:
         policy.passed.add(hosts.address_of(name, port))

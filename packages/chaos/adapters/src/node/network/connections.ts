@@ -57,8 +57,9 @@ export function checkForeign(to: Destination): Error | undefined {
   if (routeOf(to) === undefined) logAddress(address, port, isRefused ? 'refused' : 'dialled');
   if (!isRefused) return undefined;
   const target = port ? `${address}:${port}` : address;
-  const fix = to.path ? 'Start its server under "services"' : 'Add it under "outside"';
-  const error = new Error(`connect ECONNREFUSED ${target}: qflow-chaos refuses this address. ${fix}.`);
+  const error = to.path
+    ? new Error(`connect ECONNREFUSED ${target}: qflow-chaos refuses this socket. Run its server under "services".`)
+    : new Error(`connect ECONNREFUSED ${target}: qflow-chaos refuses this address. Add it under "outside".`);
   return Object.assign(error, { code: 'ECONNREFUSED', syscall: 'connect', address, port });
 }
 
