@@ -13,6 +13,8 @@ import { type Response, responseTo, serverPacket, splitResponse, statusFlags } f
 
 const causes: Partial<Record<number, TracedCall['error']>> = {
   1213: 'deadlock',
+  // "Record has changed since last read", under `innodb_snapshot_isolation`, which is MariaDB's default since 11.6.2.
+  1020: 'serialization',
   1062: 'duplicate',
   1146: 'missing-table',
 };
@@ -173,7 +175,9 @@ export function decoder(session: Session): Decoder {
     status = response.status ?? status;
     const error = causes[response.errorCode ?? 0];
     const repairer = tap?.server.repairer instanceof MysqlRepairer ? tap.server.repairer : undefined;
-    if (error === 'deadlock' || repairer?.hidesTransaction) status &= ~statusFlags.inTransaction;
+    // An error has no flags, and both of these conflicts roll the whole transaction back.
+    const isConflict = error === 'deadlock' || error === 'serialization';
+    if (isConflict || repairer?.hidesTransaction) status &= ~statusFlags.inTransaction;
     if (command.prepared && response.prepared) commands.confirm(command.prepared, response.prepared);
     const isInTransaction = (status & statusFlags.inTransaction) !== 0;
     const hasFailed = failure !== undefined || response.errorCode !== undefined;

@@ -93,6 +93,23 @@ describe('MariaDB', needs(existsSync(mariadbd), 'MariaDB: apt-get install mariad
     expect(await endOf(tapped)).toEqual(expected);
   });
 
+  test('a write to a row that has changed since the snapshot is a conflict, and ends its transaction', async () => {
+    const [tapped, other] = [await open(link.port), await open(server.port)];
+    await other.sql('create table pots (id int primary key, cents int); insert into pots values (1, 0)');
+    await tapped.sql(
+      "set innodb_snapshot_isolation = on; begin; insert into notes values ('stale'); select * from pots",
+    );
+    await other.sql('update pots set cents = 1');
+
+    await expect(tapped.sql('update pots set cents = 2')).rejects.toMatchObject({ errno: 1020 });
+    expect((await calls()).at(-1)).toMatchObject({ error: 'serialization', isInTransaction: false, isDurable: false });
+    expect(
+      await tapped.sql("select @@in_transaction as open, count(*) as kept from notes where name = 'stale'"),
+    ).toEqual([{ open: 0, kept: 0 }]);
+    await tapped.sql('commit');
+    expect((await calls()).filter(({ isDurable }) => isDurable)).toEqual([]);
+  });
+
   test.each([
     ['do 0', 'delete from notes', 1213],
     ['do 0', 'select * from notes; delete from notes', 1317],
