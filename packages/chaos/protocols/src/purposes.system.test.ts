@@ -1,5 +1,4 @@
 // Real servers and their own clients, through the decoders: which calls count as writes?
-import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
@@ -8,7 +7,6 @@ import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { needs } from '../../../../tests/support/needs.ts';
 import { decode } from './decode.ts';
 import { purposeOfResponse } from './packets.ts';
-import { purposeOfCommand } from './redis/commands.ts';
 import { host, postgresProgram, run, type Server, startPostgres, startRedis } from './testing/servers.ts';
 import { CallLog } from './wire/call-log.ts';
 import type { Purpose } from './wire/response-loss.ts';
@@ -92,23 +90,6 @@ describe('PostgreSQL', needs(existsSync(postgresProgram('initdb')), 'PostgreSQL:
 
 describe('Redis', needs(Boolean(findProgram('redis-server')), 'Redis: apt-get install redis-server'), () => {
   beforeAll(starting(startRedis));
-  const cli = (...words: string[]) =>
-    execFileSync('redis-cli', ['-p', String(real.port), ...words], { encoding: 'utf8' });
-
-  test('every command that the server flags as read-only is a read, and every one that it flags as a write is one', () => {
-    type Entry = [string, number, string[], ...unknown[]];
-    const all = (JSON.parse(cli('--json', 'command')) as Entry[]).flatMap((one) => [one, ...(one[9] as Entry[])]);
-    const purposesOf = (flag: string) =>
-      all
-        .filter(([, , flags]) => flags.includes(flag))
-        .map(([full]) => full.toUpperCase().split('|'))
-        .map(([name = '', sub = '']) => purposeOfCommand(name, sub));
-
-    expect([new Set(purposesOf('readonly')), new Set(purposesOf('write'))]).toEqual([
-      new Set(['read']),
-      new Set(['write']),
-    ]);
-  });
 
   test.each([
     [

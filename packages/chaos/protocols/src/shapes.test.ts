@@ -58,6 +58,7 @@ test.each([
   ['hello 3 auth me secret', 'HELLO'],
   ['config set requirepass secret', 'CONFIG'],
   ['mset user:1 secret user:me@example.com secret', 'MSET user:#'],
+  ['msetex 2 a secret b secret nx ex 5', 'MSETEX a b'],
   ['get lock:deadbeefdeadbeef', 'GET lock:#'],
   ['brpop low high 5', 'BRPOP high low'],
   ['evalsha abc 2 a b secret', 'EVAL a b'],

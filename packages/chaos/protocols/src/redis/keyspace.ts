@@ -1,7 +1,10 @@
 import { MOST_BYTES, MOST_ROWS, StoreTooLarge } from '../state/mirror.ts';
 import { loginOf, QUERY_TIMEOUT_MS, type StoreOptions } from '../state/store.ts';
 import { type Command, connectToRedis, type Reply } from './client.ts';
-import { textOf } from './rows.ts';
+import { pairsOf, textOf } from './rows.ts';
+
+/** The reply of PTTL and HPTTL for a missing key or field. */
+const GONE = -2;
 
 export const shapeOf = (key: string): string =>
   textOf(key).replace(/[A-Za-z\d-]+/g, (word) => (/\d/.test(word) ? '#' : word));
@@ -11,7 +14,16 @@ export function checked<Value extends Reply>(reply: Reply | undefined): Value {
   return reply as Value;
 }
 
-/** @param read gives the command for the content of a key */
+interface Key {
+  readonly type: string;
+  /** Negative without an expiry. */
+  readonly ttlMs: number;
+  readonly content: Reply;
+  /** The same for each field of a hash, in the order of its content. Empty where the server has no such expiries. */
+  fieldTtlsMs: readonly number[];
+}
+
+/** @param read gives the command for the content of a key, which for a hash has to be HGETALL */
 export async function openKeyspace(
   { url, isOwn, isIgnored }: Omit<StoreOptions, 'mirror'>,
   read: (key: string, type: string) => Command,
@@ -30,7 +42,7 @@ export async function openKeyspace(
   }
 
   async function keysOf(index: string) {
-    const found = new Map<string, { type: string; ttlMs: number; content: Reply }>();
+    const found = new Map<string, Key>();
     let cursor = '0';
     do {
       const [count, page] = await sendTo(index, [['DBSIZE'], ['SCAN', cursor, 'COUNT', '200']]);
@@ -54,12 +66,34 @@ export async function openKeyspace(
       for (const [at, key] of keys.entries()) {
         const [type, content, ttlMs] = [types[at]!, replies[2 * at], checked<number>(replies[2 * at + 1])];
         const isReplaced = content instanceof Error && content.message.startsWith('WRONGTYPE');
-        const wasDeleted = type === 'none' || content === null || ttlMs === -2 || isReplaced;
-        if (!wasDeleted) found.set(key, { type, ttlMs, content: checked(content) });
+        const isEmptyHash = type === 'hash' && Array.isArray(content) && content.length === 0;
+        const wasDeleted = type === 'none' || content === null || isEmptyHash || ttlMs === GONE || isReplaced;
+        if (!wasDeleted) found.set(key, { type, ttlMs, content: checked(content), fieldTtlsMs: [] });
       }
       cursor = next;
     } while (cursor !== '0');
+    await addFieldTtls(index, found);
     return found;
+  }
+
+  /** Since Redis 7.4 and Valkey 9, each field of a hash can have an expiry of its own. */
+  async function addFieldTtls(index: string, keys: ReadonlyMap<string, Key>): Promise<void> {
+    const hashes = [...keys].filter(([, { type }]) => type === 'hash');
+    if (hashes.length === 0 || !(await hasFieldExpiries(index))) return;
+    const commands = hashes.map(([key, { content }]) => {
+      const fields = pairsOf(content as string[]).map(([field]) => field);
+      return ['HPTTL', key, 'FIELDS', String(fields.length), ...fields];
+    });
+    for (const [at, reply] of (await sendTo(index, commands)).entries()) {
+      // A field that has gone since HGETALL has no time left. An error tells that the whole key has been replaced.
+      if (Array.isArray(reply)) hashes[at]![1].fieldTtlsMs = reply.map((ttlMs) => (ttlMs === GONE ? 0 : ttlMs));
+    }
+  }
+
+  /** Redis counts the hashes with such fields as `subexpiry`, and Valkey as `keys_with_volatile_items`. */
+  async function hasFieldExpiries(index: string): Promise<boolean> {
+    const counted = new RegExp(`^db${index}:.*,(subexpiry|keys_with_volatile_items)=[1-9]`, 'm');
+    return counted.test(String((await send([['INFO', 'keyspace']]))[0]));
   }
 
   /** The databases to read. */

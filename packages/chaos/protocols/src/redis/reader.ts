@@ -7,6 +7,13 @@ import { textOf, typeNamed } from './rows.ts';
 /** A key that lives longer is a cache or a session, and no lock that a client could wait out. */
 const LONGEST_LEASE_MS = 300_000;
 
+/** A field of a hash ends with its own expiry or with that of its key, whichever comes first. */
+function expiryOf(...ttlsMs: readonly number[]): RowTraits['expires'] {
+  const running = ttlsMs.filter((ttlMs) => ttlMs >= 0);
+  if (running.length === 0) return undefined;
+  return Math.min(...running) <= LONGEST_LEASE_MS ? 'soon' : 'late';
+}
+
 /** Keys of one shape are a table. A string is one row, as is each field of a hash and each member of a collection. */
 export async function openRedis({ mirror, ...options }: StoreOptions): Promise<Store> {
   const { indexes, keysOf, close } = await openKeyspace(options, (key, type) => typeNamed(type).read(key));
@@ -16,16 +23,23 @@ export async function openRedis({ mirror, ...options }: StoreOptions): Promise<S
       for (const index of await indexes()) {
         const keys = await keysOf(index);
         const isOfQueue = queueKeysAmong(new Map(Array.from(keys, ([key, { type }]) => [key, type])));
-        for (const [bytes, { type, ttlMs, content }] of keys) {
-          const [key, table] = [textOf(bytes), shapeOf(bytes) + (ttlMs < 0 ? '' : EXPIRING)];
-          const traits: RowTraits = {
-            ...(ttlMs >= 0 && { expires: ttlMs <= LONGEST_LEASE_MS ? 'soon' : 'late' }),
-            ...(isOfQueue(bytes) && { isOfQueueLibrary: true }),
-          };
-          for (const { part, fields, isMember } of typeNamed(type).rowsOf(content as never)) {
+        for (const [bytes, { type, ttlMs, content, fieldTtlsMs }] of keys) {
+          const key = textOf(bytes);
+          const shape = shapeOf(bytes);
+          const isOfQueueLibrary = isOfQueue(bytes);
+          for (const [at, { part, fields, isMember }] of typeNamed(type)
+            .rowsOf(content as never)
+            .entries()) {
+            const expires = expiryOf(ttlMs, fieldTtlsMs[at] ?? -1);
+            const table = expires ? shape + EXPIRING : shape;
+            const traits: RowTraits = {
+              ...(isMember && { isMember }),
+              ...(expires && { expires }),
+              ...(isOfQueueLibrary && { isOfQueueLibrary }),
+            };
             const id = `${index} ${key} ${part}`;
             present.add(`${table} ${id}`);
-            mirror.set(table, id, JSON.stringify({ key, ...fields }), isMember ? { isMember, ...traits } : traits);
+            mirror.set(table, id, JSON.stringify({ key, ...fields }), traits);
           }
         }
       }

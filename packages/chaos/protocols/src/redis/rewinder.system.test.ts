@@ -36,6 +36,7 @@ describe('Redis', needs(Boolean(findProgram('redis-server')), 'Redis: apt-get in
       'a flush of several databases': ['set a 1; select 3; set a 2', 'flushall; select 4; set a 3'],
       'a flush of one database, and as many new keys': ['select 5; set a 1', 'select 5; flushdb; set b 1'],
       'a swap of databases of one size': ['select 6; set a 1; select 7; set b 2', 'swapdb 6 7; select 6; incr b'],
+      'changes of a hash that expires': ['hset cart \xff \xfe b 2; expire cart 9000', 'hdel cart b; persist cart'],
       'changed expiries': ['set kept 1; set lease 1 ex 9000', 'expire kept 9000; persist lease'],
     },
   });

@@ -20,7 +20,7 @@ export function textOf(latin1: string): string {
   return isUtf8(bytes) ? bytes.toString() : `\\x${bytes.toString('hex')}`;
 }
 
-const pairsOf = <Item>(list: readonly Item[]) =>
+export const pairsOf = <Item>(list: readonly Item[]) =>
   list.flatMap((item, at) => (at % 2 ? [] : [[item, list[at + 1]!] as const]));
 const named = (list: readonly unknown[]) => Object.fromEntries(pairsOf(list));
 

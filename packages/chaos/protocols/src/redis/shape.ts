@@ -21,8 +21,9 @@ const keyFinders: readonly (readonly [RegExp, (words: readonly string[]) => read
   [/^B([LR]POP|ZPOPM..)$/, (words) => words.slice(1, -1).sort()],
   [/^(B?RPOPLPUSH|B?LMOVE|SMOVE|RENAME(NX)?|COPY)$/, (words) => words.slice(1, 3)],
   [/^MSET(NX)?$/, (words) => words.filter((_, index) => index % 2 === 1)],
+  [/^MSETEX$/, (words) => words.slice(2, 2 + 2 * Number(words[1])).filter((_, index) => index % 2 === 0)],
   [/^(XGROUP|XINFO|OBJECT|MEMORY|BITOP)$/, (words) => words.slice(2, 3)],
-  [/^(SCAN|FLUSH.*|WAIT.*|MIGRATE|SWAPDB|REPLICAOF|SLAVEOF|FAILOVER|SHUTDOWN|BGSAVE)$/, () => []],
+  [/^((CLUSTER)?SCAN|FLUSH.*|WAIT.*|MIGRATE|SWAPDB|REPLICAOF|SLAVEOF|FAILOVER|SHUTDOWN|BGSAVE)$/, () => []],
   [
     /^XREAD/,
     (words) => {
@@ -51,7 +52,7 @@ export function describeCommand(words: readonly string[]): Description {
 
 /** Whether nil, 0 or an empty list proves that this write changed nothing. For HSET, DECR or a script it does not. */
 export const reportsChanges = ([name = '', , , ...options]: readonly string[]): boolean =>
-  /POP|MOVE$|REM|DEL$|NX$|EXPIRE|^(UNLINK|SADD|PERSIST|COPY|GETEX|[LR]PUSHX|X(ACK|TRIM|READGROUP|(AUTO)?CLAIM))$/i.test(
+  /POP|MOVE$|REM|DEL$|NX$|EXPIRE|^(UNLINK|SADD|PERSIST|COPY|H?GETEX|[HM]SETEX|DELEX|DELIFEQ|[LR]PUSHX|X(ACK|TRIM|READGROUP|(AUTO)?CLAIM))$/i.test(
     name,
   ) ||
   (/^SET$/i.test(name) && !options.some((word) => /^GET$/i.test(word)));

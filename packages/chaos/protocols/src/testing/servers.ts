@@ -57,8 +57,15 @@ export const startPostgres = (): Promise<Server> =>
     `${postgresProgram('postgres')} -D data -k ${place} -h ${host} -p ${port} -F`,
   ]);
 
-export const startRedis = (): Promise<Server> =>
-  start(/Ready to accept/, 'SIGKILL', (port) => [`redis-server --bind ${host} --port ${port}`]);
+const startRedisFrom = (program: string): Promise<Server> =>
+  start(/Ready to accept/, 'SIGKILL', (port) => [`${program} --bind ${host} --port ${port}`]);
+
+export const startRedis = (): Promise<Server> => startRedisFrom('redis-server');
+
+/** Debian's Redis is older. `.ci/install` links that of conda-forge under this name. */
+export const redis8 = 'redis-server-8';
+export const REDIS_8 = `${redis8} in PATH, as a link to Redis 8 or Valkey 9: .ci/install`;
+export const startRedis8 = (): Promise<Server> => startRedisFrom(redis8);
 
 export const startMariadb = (): Promise<Server> =>
   start(/ready for connections/, 'SIGKILL', (port, place) => {
