@@ -44,7 +44,7 @@ describe('a webhook', withPostgres, () => {
   });
 
   test('is also delivered again as a written operation', async () => {
-    const operations = { topUp: 'POST /hooks/bank {"event": {value}}' };
+    const operations = { topUp: 'POST /hooks/bank {"id": {value}}' };
     const ended = await application('calls', 'topUp').run(
       { ...bug, keys: { operations, traffic: undefined, redelivered: ['topUp'] } },
       'calls/top-up',

@@ -6,7 +6,7 @@ import { BUG, balanceTable, send, sql, transaction } from './shared.mjs';
 export const topUp = {
   tables: [balanceTable('wallets'), 'seen (id text primary key)', 'webhook_calls (id serial primary key, event text)'],
   routes: {
-    'POST /hooks/bank': ({ event }) =>
+    'POST /hooks/bank': ({ id: event }) =>
       transaction(async (query) => {
         await query('insert into webhook_calls (event) values ($1)', event);
         const fresh = await query('insert into seen values ($1) on conflict do nothing returning id', event);
@@ -14,7 +14,7 @@ export const topUp = {
         return [200];
       }),
   },
-  traffic: () => send('POST /hooks/bank', { event: 'first' }),
+  traffic: () => send('POST /hooks/bank', { id: 'first' }),
 };
 
 /** Each event only sets a state. With BUG an old one replaces a newer one. */
@@ -27,8 +27,8 @@ export const parcel = {
     },
   },
   async traffic() {
-    await send('POST /hooks/carrier', { place: 'depot', step: 1 });
-    await send('POST /hooks/carrier', { place: 'door', step: 2 });
+    await send('POST /hooks/carrier', { id: 'e1', place: 'depot', step: 1 });
+    await send('POST /hooks/carrier', { id: 'e2', place: 'door', step: 2 });
   },
 };
 

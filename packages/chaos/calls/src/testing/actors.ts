@@ -63,7 +63,7 @@ export const cancellable = (bug: 'ignores-claim' | 'overwrites' | 'stamps' | und
 /** `spend` receives events. The sound one counts each once. */
 export const receiver = (bug: boolean, redelivered: readonly string[]): Program => ({
   keys: { redelivered },
-  operation: { write: 'POST /hooks/{card.id} {"event": {value}}' },
+  operation: { write: 'POST /hooks/{card.id} {"event_id": {value}}' },
   spend: ({ db, id, value }) =>
     db.transaction(async () => {
       if ((await db.insert('seen', { id: value })) || bug) await charge({ db, id });

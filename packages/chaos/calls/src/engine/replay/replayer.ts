@@ -9,7 +9,7 @@ import { addressOfRead, fieldsOf, type Invocation, lacksResponse } from '../../p
 import { idsIn, withNewIds } from '../../plan/model/new-ids.ts';
 import { withRetryJob } from '../entries/deliveries.ts';
 import { recordedEntry, sendRecorded } from '../entries/recorded.ts';
-import { detectRedelivery, routeOf } from '../entries/webhooks.ts';
+import { detectRedelivery, partsOfRequest, routeOf } from '../entries/webhooks.ts';
 import { checkpointOrigin } from '../origins/checkpoint.ts';
 import type { Replayable } from './replayable.ts';
 
@@ -184,7 +184,7 @@ export class Replayer {
         : detectRedelivery(
             instruments.application,
             [routeOf(request.method, request.url), name],
-            Object.keys(request.headers),
+            partsOfRequest(request),
           ),
       reads: reads.map((read) => this.#comparedReadFrom(read)),
       written: this.#writtenAt(exchange),

@@ -8,10 +8,17 @@ import { getOrInsert } from '../../instruments/get-or-insert.ts';
 import type { Entry } from '../../instruments/harness/entry.ts';
 import type { Instruments } from '../../instruments/harness/instruments.ts';
 import { partsOf, withSwapped } from '../../kinds/races/varied-text.ts';
+import { fieldsOf } from '../../plan/model/invocation.ts';
 
 export interface WrittenOperation extends ItemEntry {
   /** The operations that come first on its item. */
   readonly prefix: readonly WrittenOperation[];
+}
+
+/** A template is JSON or a form, with placeholders for its values. */
+function fieldNamesIn(template = ''): readonly string[] {
+  const body = Buffer.from(template.replace(/\{[\w.:-]+\}/g, '0'));
+  return Object.keys(fieldsOf({ body }));
 }
 
 /** One for each written operation. Profiles are kept by entry, so an experiment calls this once. */
@@ -32,11 +39,10 @@ export function entriesOf(instruments: Instruments): readonly WrittenOperation[]
       origin: itemOrigin(instruments, prefix),
       parent: prefix.at(-1),
       isRetried: isRetried || headers.some(([header, value]) => /idempoten/i.test(header) && holesIn(value).length > 0),
-      redelivery: detectRedelivery(
-        application,
-        [name, routeOf(write.method, write.path)],
-        headers.map(([header]) => header),
-      ),
+      redelivery: detectRedelivery(application, [name, routeOf(write.method, write.path)], {
+        headers: headers.map(([header]) => header),
+        fields: fieldNamesIn(write.body),
+      }),
       isAwaited: becomes !== undefined,
       stateFields: [...new Set([becomes ?? []].flat().flatMap((end) => leavesOf(end as Json).map(([path]) => path)))],
       invoke: (item: Item, lane) => item.send(lane),

@@ -5,7 +5,7 @@ import { counted } from '@qflow/core';
 import { socketsOf, socketTable } from '@qflow/host';
 import { reportsError } from '@qflow/systems';
 import { digestOf } from '../../../cases/case-id.ts';
-import { detectRedelivery, routeOf } from '../../../engine/entries/webhooks.ts';
+import { detectRedelivery, partsOfRequest, routeOf } from '../../../engine/entries/webhooks.ts';
 import type { Instruments } from '../../../instruments/harness/instruments.ts';
 import type { Since } from '../../../instruments/harness/since.ts';
 import { jsonIn } from '../../../instruments/http/message.ts';
@@ -261,7 +261,7 @@ export class Observer implements Follower {
       isRead,
       isEvent:
         invocation.isRedelivered === true ||
-        detectRedelivery(this.#instruments.application, names, Object.keys(invocation.headers)) !== undefined,
+        detectRedelivery(this.#instruments.application, names, partsOfRequest(invocation)) !== undefined,
       mayWriteLate: !forks,
       outcome: response && outcomeOf(response),
       fields: digestOf(Object.keys(fieldsOf(invocation)).sort().join()),
