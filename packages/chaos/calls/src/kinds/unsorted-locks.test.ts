@@ -21,6 +21,8 @@ test.each([
   [true, 'def take(lines):\n  for line in sorted(lines):\n    save(line)'],
   [true, 'async function take(lines) {\n  lines.toSorted(byId);\n  save();'],
   [false, 'def take(resort):\n  for line in resort.lines:\n    save(line)'],
+  [false, 'def take(request):\n  order = request.sort_order.lower()\n  save(lines)'],
+  [false, 'function take(query) {\n  const key = parseSortKey(query.sort.trim());\n  save();'],
   [false, 'x = sorted(y)\ndef take(lines):\n  save(lines)'],
 ])('a sort before the last line is %s in %j', (expected, source) => {
   expect(followsSort(source.split('\n'), 3)).toBe(expected);

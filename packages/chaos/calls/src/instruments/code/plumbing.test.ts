@@ -1,35 +1,5 @@
 import { expect, test } from 'vitest';
-import { isInBranchForTests, isRelay, spellsSql } from './plumbing.ts';
-
-const linesInBranch = (source: string): readonly string[] =>
-  source
-    .split('\n')
-    .flatMap((text, at, all) => (/\brun\w+/.test(text) && isInBranchForTests(all, at + 1) ? /run\w+/.exec(text)! : []));
-
-test('only the branch that tests alone take counts as one for tests', () => {
-  const source = `
-async function add(job) {
-  if (process.env.NODE_ENV === 'test') {
-    for (const step of job)
-      await runInline(step);
-  } else {
-    await runQueued(job);
-  }
-  if (process.env.NODE_ENV !== 'test') runInProduction();
-  if (process.env.NODE_ENV === 'test' || job.isUrgent) runUrgent();
-  if (env.isTest) return runAtOnce();
-  runAlways();
-}
-
-def add(job):
-    if settings.TESTING:
-        runEager(job)
-    if not settings.TESTING:
-        runLater(job)
-`;
-
-  expect(linesInBranch(source)).toEqual(['runInline', 'runAtOnce', 'runEager']);
-});
+import { isRelay, spellsSql } from './plumbing.ts';
 
 test.each([
   ['return super().before_flush(session, context, instances)', true],

@@ -35,30 +35,15 @@ export const spellsSql = (text: string): boolean =>
     text,
   );
 
-/** The whole condition asks for the environment of tests. Any further term might also hold in production. */
-const branchForTests =
-  /^[ \t]*(?:\} else |el)?if \(?(?:[\w.]*(?:NODE_ENV|\bENV|ENVIRONMENT|\benv) ={2,3} ['"]test(?:ing)?['"]|[\w.]*\b(?:TESTING|testing|isTest|is_test|IS_TEST)(?:\(\))?)(?:\)|:)/m;
-
-export const mentionsTests = (source: string): boolean => branchForTests.test(source);
-
-/** Judges by the indentation. @param line counts from 1 */
-export function isInBranchForTests(lines: readonly string[], line: number): boolean {
-  let indent = Number.POSITIVE_INFINITY;
-  for (const text of lines.slice(0, line).reverse()) {
-    const own = text.search(/\S/);
-    if (own < 0 || own >= indent) continue;
-    if (branchForTests.test(text)) return true;
-    indent = own;
-  }
-  return false;
-}
-
 /** A function is taken to begin at most so many lines before a call. */
 const LONGEST_FUNCTION = 60;
 
-/** Whether its function calls `sorted`, `sort` or the like before this line. @param line counts from 1 */
+/** The sorts of Python, JavaScript, lodash, Ruby, PHP and Go. A name that only has that word in it, such as `sort_order`, sorts nothing. */
+const sorts = /\b(?:sorted|toSorted|sortBy|[aku]?sort)\(|\.sort_by\b|\b(?:sort\.[A-Z]|slices\.Sort)\w*\(/;
+
+/** Whether its function calls a sort before this line. @param line counts from 1 */
 export function followsSort(source: readonly string[], line: number): boolean {
   const earlier = source.slice(Math.max(0, line - LONGEST_FUNCTION), line);
   const start = earlier.findLastIndex((text) => /^\s*(export )?(async )?(def|function|func) /.test(text));
-  return earlier.slice(start + 1).some((text) => /(\b[sS]|[a-z]S|_s)ort(ed|By|_by)?\w*[(.]/.test(text));
+  return earlier.slice(start + 1).some((text) => sorts.test(text));
 }

@@ -8,16 +8,8 @@ import { statementAt } from './excerpt.ts';
 import { libraryAmong } from './library.ts';
 import { packageOf } from './manifests.ts';
 import { Packages } from './packages.ts';
-import {
-  followsSort,
-  isInBranchForTests,
-  isLauncher,
-  isRelay,
-  isTestFile,
-  mentionsTests,
-  spellsSql,
-  withoutExecuteWrappers,
-} from './plumbing.ts';
+import { followsSort, isLauncher, isRelay, isTestFile, spellsSql, withoutExecuteWrappers } from './plumbing.ts';
+import { hasSwitchForTests, isInBranchForTests } from './test-switches.ts';
 
 const MOST_ENTRIES = 50_000;
 const LONGEST_EXCERPT = 600;
@@ -107,7 +99,7 @@ export class Sources {
   hasSwitchForTests(): Promise<boolean> {
     const sources = this.#files.filter((file) => /\.(py|[cm]?[jt]s)$/.test(file) && !this.#isOfTests(file));
     async function search(): Promise<boolean> {
-      for (const file of sources) if (mentionsTests(await readFile(file, 'utf8').catch(() => ''))) return true;
+      for (const file of sources) if (hasSwitchForTests(await readFile(file, 'utf8').catch(() => ''))) return true;
       return false;
     }
     this.#hasSwitch ??= search();
