@@ -22,7 +22,7 @@ export async function openRedis({ mirror, ...options }: StoreOptions): Promise<S
       const present = new Set<string>();
       for (const index of await indexes()) {
         const keys = await keysOf(index);
-        const isOfQueue = queueKeysAmong(new Map(Array.from(keys, ([key, { type }]) => [key, type])));
+        const isOfQueue = queueKeysAmong(keys);
         for (const [bytes, { type, ttlMs, content, fieldTtlsMs }] of keys) {
           const key = textOf(bytes);
           const shape = shapeOf(bytes);

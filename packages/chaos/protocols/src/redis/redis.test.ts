@@ -21,17 +21,39 @@ test('a reading says when calls are missing from it', () => {
   expect([ended.length, hasGaps, tap.read().hasGaps]).toEqual([MAX_CALLS, true, false]);
 });
 
+/** Each key has its type, and after a space its first member. */
+const queueKeysIn = (keys: Record<string, string>): readonly string[] => {
+  const all = Object.entries(keys).map(
+    ([key, text]) => [key, { type: text.split(' ')[0]!, content: text.split(' ').slice(1) }] as const,
+  );
+  return Object.keys(keys).filter(queueKeysAmong(new Map(all)));
+};
+const ofLaravel = '{"uuid":"1","displayName":"Mail","job":"Mail@send"}';
+
 test.each<Record<string, string>>([
-  { 'bull:mail:wait': 'list', 'rq:job:1': 'hash', 'laravel_database_queues:default:reserved': 'zset' },
+  { 'bull:mail:wait': 'list', 'rq:job:1': 'hash', 'bq:mail:waiting': 'list' },
   { 'shop:mail:meta': 'hash', 'shop:mail:id': 'string', 'shop:mail:events': 'stream', 'shop:mail:7': 'hash' },
   { '_kombu.binding.mail': 'set', mail: 'list', unacked_index: 'zset', 'celery-task-meta-1': 'string' },
-  { queues: 'set', 'queue:default': 'list', schedule: 'zset', 'stat:failed': 'string' },
-])('the keys %j are of queue libraries, and similar ones are not', (types) => {
+  { queues: 'set default', 'queue:default': `list {"jid":"${'a'.repeat(24)}"}`, 'stat:failed': 'string' },
+  { processes: 'set web:7:0123456789ab', 'web:7:0123456789ab': 'hash', 'stat:processed': 'string' },
+  {
+    'queues:mail': `list ${ofLaravel}`,
+    'queues:mail:notify': 'list 1',
+    'shop_database_queues:mail:reserved': `zset ${ofLaravel}`,
+  },
+])('the keys %j are of queue libraries, and similar ones are not', (keys) => {
   const similar = ['bulletins:1', 'bull:1', 'queue_length', 'stat:views', 'celery:stock', 'rqs:open', 'shop:cart:7'];
-  const keys = Object.keys(types);
-  expect([...keys, ...similar].filter(queueKeysAmong(new Map(Object.entries(types))))).toEqual(keys);
+  expect(queueKeysIn({ ...keys, ...Object.fromEntries(similar.map((key) => [key, 'list'])) })).toEqual(
+    Object.keys(keys),
+  );
 });
 
 test('a plain name without its library belongs to the application', () => {
-  expect(['queue:tickets', 'schedule', 'celery'].filter(queueKeysAmong(new Map()))).toEqual([]);
+  const own = {
+    queues: 'set tickets',
+    'queue:tickets': 'list 7',
+    'queues:checkout': 'list {"cart":7}',
+    'bq:sales:2030': 'string',
+  };
+  expect(queueKeysIn({ ...own, schedule: 'zset 7', celery: 'string', 'stat:processed': 'string' })).toEqual([]);
 });
