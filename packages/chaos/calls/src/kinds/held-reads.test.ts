@@ -4,6 +4,9 @@ import { factOfRead } from '../instruments/effects/facts.ts';
 import { Times } from '../instruments/effects/generated.ts';
 import { judge } from '../judge/judge.ts';
 import { recordOf } from './held-reads.ts';
+import { testOperation } from '../sources/operations/operations.ts';
+import { twoLooks } from '../testing/actors.ts';
+import { simulate } from '../testing/simulate.ts';
 
 let views = 0;
 const read = (body: object, status = 200) =>
@@ -29,3 +32,30 @@ test.each([
 
   expect(violations.map(({ rule }) => rule)).toEqual(rules);
 });
+
+test.each([
+  [true, ['torn-read']],
+  [false, []],
+])(
+  'a read reports its own duration beside a sum of milliseconds. With two snapshots (%s) it breaks %j',
+  async (bug, expected) => {
+    const plain = twoLooks(bug, ({ cents }, { spent = 0 }) => ({ billable_ms: cents + spent }));
+    let nowNs = () => 0;
+    const { rules } = await simulate(
+      (instruments) => {
+        nowNs = () => instruments.run.cluster.clock.nowNs();
+        return testOperation(instruments, 'spend', 'races');
+      },
+      {
+        ...plain,
+        async read(request) {
+          const fromNs = nowNs();
+          const body = Object(await plain.read!(request));
+          return { ...body, spentOnThis: Math.round((nowNs() - fromNs) / 1e6) };
+        },
+      },
+    );
+
+    expect(rules).toEqual(expected);
+  },
+);

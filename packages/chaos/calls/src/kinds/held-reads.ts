@@ -75,6 +75,8 @@ async function race(context: Context, scenario: Scenario, point: Call): Promise<
   const before = [await read(), await read()];
   const { request, isTrapped } = await sendIntoTrap(context, point, 'hold', read);
   if (!isTrapped) return null;
+  const { clock } = context.run.cluster;
+  const heldFromNs = clock.nowNs();
   const script = new Script(context, words).request(1, request).calls(1);
   const write = execution.send(0);
   write.catch(() => undefined);
@@ -88,20 +90,35 @@ async function race(context: Context, scenario: Scenario, point: Call): Promise<
   );
   // Otherwise the read may rightly show a state between two commits of the write.
   const hasEnded = isDone();
+  const heldMs = (clock.nowNs() - heldFromNs) / 1e6;
   await script.request(0, write).calls(0).release(1);
   const [raced, written] = await Promise.all([request, write]);
   await execution.rest([0]);
   const steps = await script.response(0, written).calls(1, 0).response(1, raced).steps;
   const after = [await read(), await read()];
   const factOf = (reply: Reply): Fact => factOfRead(reader, reply, words);
+  const { ignore } = context.application.requests;
+  const look = () => judge(recordOf(factOf(raced), before.map(factOf), after.map(factOf), ignore));
+  // The hold itself lengthens a duration that the response reports. A read that is held as long, but alone, gives that field its mask.
+  if (hasEnded && look().some(({ mismatch }) => mismatch)) {
+    const alone = await heldAlone(context, point, read, heldMs);
+    if (alone.meaning === 'ok') after.push(alone);
+  }
   return {
     event: `${reader} was held after "${brief(point)}" while ${writer} ran`,
-    violations: hasEnded
-      ? judge(recordOf(factOf(raced), before.map(factOf), after.map(factOf), context.application.requests.ignore))
-      : [],
+    violations: hasEnded ? look() : [],
     lanes: [`A: ${writer}`, `B: ${reader}`],
     steps,
   };
+}
+
+async function heldAlone(context: Context, point: Call, read: () => Promise<Reply>, heldMs: number): Promise<Reply> {
+  const { request, isTrapped } = await sendIntoTrap(context, point, 'hold', read);
+  if (isTrapped) {
+    await context.waits.sleep('hold', Math.ceil(heldMs));
+    await context.recorder.tap.release('deliver');
+  }
+  return request;
 }
 
 /** @param before two reads, whose differences are masked */
@@ -112,8 +129,6 @@ export function recordOf(
   ignored?: readonly string[],
 ): CaseRecord<'held-read'> {
   const masks = new Masks(ignored);
-  // The hold itself lengthens a duration that the response reports.
-  masks.hideFields(/(took|elapsed|latency|[._]ms|[a-z]Ms)$/);
   for (const same of [before, after]) masks.learn(same.map((fact) => [fact]));
   const lineOf = (facts: readonly Fact[]) => masks.linesOf(facts.slice(0, 1))[0];
   return {
