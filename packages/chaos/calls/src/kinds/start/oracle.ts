@@ -5,10 +5,31 @@ import { openStores } from '../../instruments/harness/instruments.ts';
 import type { Sampling } from '../../instruments/harness/sampler.ts';
 import type { CaseRecord } from '../../judge/record.ts';
 import { judged } from '../attempts/judged.ts';
+import { isSameTable } from '../../instruments/trace/call.ts';
 import { runStage, type Stage } from './stages.ts';
 
-/** Sequences skip numbers in a second attempt, and migration tools number and time their runs. */
-export const FIELDS_OF_ATTEMPT = /(^|[._])(id|batch|rank|duration|execution_time)$|Id$/;
+/** Sequences skip numbers in a second attempt. */
+export const FIELDS_OF_ATTEMPT = /(^|[._])id$|Id$/;
+
+/** Migration tools number and time their runs. Their rows show by these columns, since users may rename their tables. */
+const migrationRecords = [
+  // Knex and Lucid, then Laravel.
+  { columns: ['name', 'migration_time'], ofRun: ['batch'] },
+  { columns: ['migration'], ofRun: ['batch'] },
+  // Flyway and SQLx, then Atlas.
+  { columns: ['checksum', 'installed_on'], ofRun: ['installed_rank', 'execution_time'] },
+  { columns: ['hash', 'operator_version'], ofRun: ['execution_time'] },
+  // Payload has no column of its own.
+  { table: 'payload_migrations', columns: ['name'], ofRun: ['batch'] },
+];
+
+export function withoutFieldsOfRun(fact: Fact): Fact {
+  const { subject, fields } = fact;
+  const record = migrationRecords.find(
+    ({ table = subject, columns }) => isSameTable(table, subject) && columns.every((column) => fields.has(column)),
+  );
+  return record ? { ...fact, fields: new Map([...fields].filter(([path]) => !record.ofRun.includes(path))) } : fact;
+}
 
 /** @property entry has to work after each start */
 export type Starting = Sampling & { readonly entry: Entry | undefined };
@@ -18,7 +39,7 @@ export async function stateOf(context: Starting): Promise<readonly Fact[]> {
   await openStores(context);
   const facts = factsOf([...(await stores.changes()), ...(await stores.schema())], requester.newWords());
   await stores.close();
-  return facts;
+  return facts.map(withoutFieldsOfRun);
 }
 
 type Disturbed = Pick<CaseRecord<'start'>, 'subject' | 'error' | 'isRace' | 'hasFinished'>;
