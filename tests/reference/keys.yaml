@@ -67,6 +67,8 @@ target:
   messages: Services and HTTP calls that only send a message. A repeated or lost one is a note, as it is for a mail over SMTP.
   commands: By name, the [commands that a scheduler runs](../background.md#test-the-commands-that-cron-runs). `races` and `calls` test them.
   redelivered: Endpoints and operations [whose sender repeats its requests](../background.md#webhooks).
+  undoCalls: Further HTTP calls that [take an earlier call back](../outside.md#keys-and-refunds), as a refund does.
+  idempotencyFields: Further top-level fields of HTTP calls that their receiver [takes as an idempotency key](../outside.md#keys-and-refunds).
   restarts: With `false`, `calls` cuts the connections of a caller instead of killing it.
   singleProcess: With `true`, the application runs in one process in production, so `races` trusts a [lock in its memory](../timing.md#a-lock-in-memory).
   tests: In place of `start`, the command of [tests that call the application in their own process](../tests.md).

@@ -2,7 +2,7 @@ export { protocolNamed, protocols, traitsOf, whyUndecoded } from './catalogue.ts
 export { decode } from './decode.ts';
 export { ORIGIN_HEADER } from './http/grammar.ts';
 export { fieldsOf } from './http/ids.ts';
-export { keyAmong } from './http/keys.ts';
+export { isIdempotencyField, isIdempotencyHeader, keyAmong } from './http/keys.ts';
 export { safeMethods } from './http/trace.ts';
 export { mongodbAdminCommand } from './mongodb/admin-command.ts';
 export { purposeOfResponse } from './packets.ts';

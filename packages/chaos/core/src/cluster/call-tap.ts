@@ -67,7 +67,7 @@ export interface TracedCall {
 export interface HttpWrite {
   readonly method: string;
   readonly target: string;
-  /** The value of a header whose name has "idempoten" in it, or of PayPal's request id. */
+  /** The value of a header such as `Idempotency-Key`. */
   readonly idempotencyKey: string | null;
   /** A stub or a recording has answered, so its response shows no change of state. */
   readonly isOfStandIn?: true;

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { keyAmong } from '@qflow/protocols';
+import { isIdempotencyField, isIdempotencyHeader, keyAmong } from '@qflow/protocols';
 import { Mirror, type RowChange } from '@qflow/protocols/readers';
 import { type Answer, CALL_HEADER, type Call, jsonAnswer, parametersOf } from './call.ts';
 
@@ -29,7 +29,7 @@ interface FirstUse {
 
 function keyOf(call: Call): string | undefined {
   if (call.method === 'DELETE') return undefined;
-  const key = keyAmong(call.headers) ?? keyAmong(parametersOf(call));
+  const key = keyAmong(call.headers, isIdempotencyHeader) ?? keyAmong(parametersOf(call), isIdempotencyField);
   return key ? `${call.url.origin} ${key}` : undefined;
 }
 

@@ -1,4 +1,5 @@
 import { clipped, type Grammar } from '../wire/framer.ts';
+import { isIdempotencyHeader } from './keys.ts';
 
 // The framing of HTTP/1 messages, after RFC 9112, section 6.
 
@@ -31,7 +32,8 @@ export function* head(): Grammar<Head> {
     if (/^content-length:/i.test(line)) length ??= Number.parseInt(line.slice(line.indexOf(':') + 1), 10);
     expectsContinue ||= /^expect:\s*100-continue/i.test(line);
     encoding ??= /^content-encoding:\s*(.*)/i.exec(line)?.[1] ?? null;
-    idempotencyKey ??= /^(?:[^:]{0,40}idempoten[^:]*|paypal-request-id):\s*(.*)/i.exec(line)?.[1] ?? null;
+    const [, name = '', value = ''] = /^([^:]{1,80}):\s*(.*)/.exec(line) ?? [];
+    if (isIdempotencyHeader(name)) idempotencyKey ??= value;
     if (line.startsWith(`${ORIGIN_HEADER}: `)) origin = line.slice(ORIGIN_HEADER.length + 2);
     closes ||= /^connection:.*\bclose\b/i.test(line);
   }

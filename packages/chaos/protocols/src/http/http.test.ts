@@ -1,4 +1,5 @@
-import { bytesCompliance } from '../compliance/bytes.ts';
+import { expect, test } from 'vitest';
+import { bytesCompliance, play } from '../compliance/bytes.ts';
 
 bytesCompliance({
   turns: [
@@ -9,4 +10,14 @@ bytesCompliance({
   ],
   shapes: ['GET /a/#', 'POST /b'],
   failure: ['', '503 Service Unavailable'],
+});
+
+test.each([
+  ['Idempotency-Key', 'k'],
+  ['Repeatability-Request-ID', 'k'],
+  ['X-Request-ID', null],
+])('a request with the header %s has the idempotency key %j', (header, idempotencyKey) => {
+  const { tap } = play([`POST /charges HTTP/1.1\r\n${header}: k\r\n\r\n`], [100]);
+
+  expect(tap.read().open).toMatchObject([{ http: { idempotencyKey } }]);
 });

@@ -12,6 +12,8 @@ const namesId = (path: string): boolean => /(^|[._-])(uu)?id$/i.test(path) || /[
 export const isOwnId = (path: string): boolean => /^(data\.)?_?(uu)?id$/i.test(path);
 /** These differ between two responses about one result. */
 const ofResponse = /(request|trace|correlation|span)[_-]?id$|nonce|signature|etag/i;
+/** But `payment_request_id` may be the id of a result. A plain `request_id` may only echo a header, which its retry has too. */
+const mayBeOfResult = /(?<=[a-z])(?<!(^|[._-])(x|client|http))[_-]?request[_-]?id$/i;
 const timeOrAmount = /^(\d{4}-\d\d-\d\d([T ]|$)|\d\d:\d\d|[12]\d{9}(\d{3})?$|-?\d+\.\d+$|[\d.]+m?s$)/;
 const isInteger = (value: string): boolean => /^-?\d{1,9}$/.test(value);
 
@@ -49,14 +51,15 @@ export function isUpdate({ target, response }: HttpWrite): boolean {
 /** @param isIssued whether the service has generated this id before */
 export function exchangeOf(write: HttpWrite, isIssued: (id: string) => boolean): Exchange {
   const request = `${write.target} ${write.request}`;
-  const fields = fieldsOf(write.response)
+  const all = fieldsOf(write.response);
+  const fields = all
     .filter(([path, value]) => !ofResponse.test(path) && (namesId(path) || !timeOrAmount.test(value)))
     .slice(0, MAX_FIELDS);
   const [, id] = fields.find(([path]) => isOwnId(path)) ?? [];
   // An update returns its resource. The same state twice shows that the second one has changed nothing.
   if (id && write.target.split(/[/?]/).includes(id) && (write.method === 'PATCH' || isIssued(id)))
     return { request, values: new Map([['id', `${fields.join()} ${request}`]]) };
-  const values = fields.filter(
+  const values = [...fields, ...all.filter(([path]) => mayBeOfResult.test(path))].filter(
     ([path, value]) => (namesId(path) || /^(?=.*\d|.{16})\S+$/.test(value)) && !isEcho(path, value, write),
   );
   return { request, values: new Map(values) };
@@ -74,10 +77,12 @@ export function isRepetition({ request, values }: Exchange, earlier: readonly Ex
     own.filter(([path]) => isOwnId(path)),
     own.filter(
       ([path, value]) =>
-        namesId(path) || (!isInteger(value) && (othersAt(path).length > 0 || /(?=[a-z]*\d)[a-z\d]{12}/i.test(value))),
+        !mayBeOfResult.test(path) &&
+        (namesId(path) || (!isInteger(value) && (othersAt(path).length > 0 || /(?=[a-z]*\d)[a-z\d]{12}/i.test(value)))),
     ),
     // Any other number may be an amount, unless it counts up.
     own.filter(([path, value]) => isInteger(value) && othersAt(path).includes(String(Number(value) - 1))),
+    own.filter(([path]) => mayBeOfResult.test(path)),
   ].find((found) => found.length > 0);
   return ids !== undefined && equal.some((one) => ids.every(([path, value]) => one.values.get(path) === value));
 }

@@ -1,13 +1,18 @@
 import type { HttpWrite } from '@qflow/core';
 
-/** A bracket or a dot marks a nested field of a form, such as `metadata[idempotency_key]`, which a provider only stores. */
-const KEY_NAME = /^([\w-]*idempoten[\w-]*|paypal-request-id|client_?(request_?)?token)$/i;
+/** The headers of the IETF's draft and its variants, of OASIS' Repeatable Requests, and of PayPal. */
+export const isIdempotencyHeader = (name: string): boolean =>
+  /^([\w-]*idempoten[\w-]*|(repeatability|paypal)-request-id)$/i.test(name);
+
+/** With those of AWS. A nested field of a form, such as `metadata[idempotency_key]`, is none, since a provider only stores it. */
+export const isIdempotencyField = (name: string): boolean =>
+  isIdempotencyHeader(name) || /^client_?(request_?)?token$/i.test(name);
 
 /** The idempotency key among the headers, or among the top-level fields of a request. */
-export function keyAmong(fields: object): string | undefined {
+export function keyAmong(fields: object, isKey: (name: string) => boolean): string | undefined {
   const [, key] =
     Object.entries(fields).find(
-      ([name, value]) => KEY_NAME.test(name) && value !== '' && ['string', 'number'].includes(typeof value),
+      ([name, value]) => isKey(name) && value !== '' && ['string', 'number'].includes(typeof value),
     ) ?? [];
   return key?.toString();
 }

@@ -24,6 +24,8 @@ test.each<[string, (id: number, call: number) => unknown]>([
     (id, call) => ({ request_id: `r${call}`, charge_id: id, created: 1_800_000_000 + call, replayed: call > 2 }),
   ],
   ['an id behind a constant one', (id) => ({ merchant_id: 'm1', payment: { code: `p${id}` } })],
+  ['a request of a payment', (id, call) => ({ shop_id: 's1', payment_request_id: `p${id}`, trace_id: `t${call}` })],
+  ['an id beside that of an API', (id, call) => ({ charge_id: `c${id}`, gateway_request_id: `r${call}` })],
   ['an id beyond a double', (id) => `{"id": 900719925474099300${id}}`],
   ['XML', (id) => `<Sent><MessageId>m-${id}</MessageId></Sent>`],
   ['plain text', (id) => `ch_${id}\n`],
@@ -36,6 +38,7 @@ test.each<[string, (account: number) => unknown]>([
   ['a constant', () => ({ ok: true })],
   ['a constant id', () => ({ id: 'ch_1' })],
   ['an echo', (account) => ({ account, order: `order-${account}` })],
+  ['the echo of a header', (account) => ({ request_id: `r${account}`, client_request_id: `c${account}` })],
   ['an echo under other names', (account) => ({ accountId: account, id: `order-${account}` })],
   ['an amount and a time', (account) => ({ fee: account * 30, at: `2030-01-0${account}T10:00:00Z` })],
 ])('%s counts twice', (_, respond) => {
@@ -69,19 +72,25 @@ test.each([
   expect(mirror.rowsOf('call').size).toBe(rows);
 });
 
-/** Enters calls to a stand-in, each as its shape, its path, its request and its response. */
+/** Enters calls to a stand-in, each as its shape, its path, its request and its response. The user has declared one undo and one key. */
 function mirrorAfter(...calls: readonly (readonly [string, string, string, string])[]): Mirror {
   const mirror = new Mirror();
   for (const [serial, [shape, target, request, response]] of calls.entries()) {
     const method = shape.split(' ')[0]!;
-    recordHttpWrite(mirror, shape, serial, {
-      method,
-      target,
-      request,
-      response,
-      idempotencyKey: '',
-      isOfStandIn: true,
-    });
+    recordHttpWrite(
+      mirror,
+      shape,
+      serial,
+      {
+        method,
+        target,
+        request,
+        response,
+        idempotencyKey: '',
+        isOfStandIn: true,
+      },
+      { undoCalls: ['POST pay.test/credit_notes'], idempotencyFields: ['reference'] },
+    );
   }
   return mirror;
 }
@@ -92,6 +101,7 @@ test.each([
   ['metadata%5Bidempotency_key%5D=k', 2],
   ['{"metadata":{"idempotency_key":"k"}}', 2],
   ['amount=5', 2],
+  ['{"reference":"order-7"}', 1],
 ])('two requests with %s, an empty header and a constant answer are %i rows', (request, rows) => {
   const charge = ['POST pay.test/charges', '/charges', request, '{"ok":true}'] as const;
 
@@ -107,6 +117,8 @@ test.each([
   ['7', 'POST pay.test/refunds', '/refunds', 'charge_id=6&amount=7', false],
   ['7', 'DELETE pay.test/carts/#', '/carts/7', '', false],
   ['ch_1', 'POST pay.test/refunds', '/refunds', 'charge=ch_2', false],
+  ['ch_1', 'POST pay.test/credit_notes', '/credit_notes', 'charge=ch_1', true],
+  ['ch_1', 'POST pay.test/credit_notes', '/credit_notes', 'charge=ch_2', false],
   ['ch_1', 'POST pay.test/notes', '/notes', 'charge=ch_1', false],
   ['ch_1', 'POST alerts.test/refunds', '/refunds', 'charge=ch_1', false],
 ])('the charge %s, then %s at %s with "%s", then its replay: undone is %s', (id, shape, target, request, isUndone) => {

@@ -68,6 +68,10 @@ export const requestsSchema = z.object({
   messages: names('must be a list of services and calls, as in [mailer, POST /mails]').optional(),
   /** Endpoints and operations whose sender repeats a request, as that of a webhook does. */
   redelivered: names('must be a list of endpoints or operations, as in [POST /webhooks/*]').optional(),
+  /** Calls to other services that take an earlier call back, as a refund does. */
+  undoCalls: names('must be a list of calls, as in [POST /releases]').optional(),
+  /** Top-level fields of such calls. Their receiver carries out only one call for each value. */
+  idempotencyFields: names('must be a list of fields, as in [reference]').optional(),
   /** False: `calls` cuts the connections of a process instead of killing it. */
   restarts: z.boolean('must be true or false').optional(),
   /** True: production has only one process, so `races` trusts a lock in its memory. */

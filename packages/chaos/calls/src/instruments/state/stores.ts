@@ -147,7 +147,8 @@ export class Stores {
       this.#sources.push({ service, protocol, mirror: new Mirror() });
     const source = this.#sourceOf(service);
     source?.store?.onCall?.(call);
-    if (source !== undefined && http !== undefined && isDurable) recordHttpWrite(source.mirror, shape, id, http);
+    if (source !== undefined && http !== undefined && isDurable)
+      recordHttpWrite(source.mirror, shape, id, http, this.#application.requests);
   }
 
   /** The writes to stores among these calls that `changes` cannot show. A request with one must not pass on its rows. */

@@ -1,5 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Route } from '@qflow/adapters';
+import { isIdempotencyHeader } from '@qflow/protocols';
 import { jsonIn } from '../../instruments/http/message.ts';
 import type { Invocation } from './invocation.ts';
 
@@ -11,7 +12,7 @@ const PARAMETER = /\{([^{}]*)\}/g;
 const MULTIPART_FIELD = /(?<=; name="([^"]*)"\r\n\r\n).*?(?=\r\n--)/gs;
 /** Relay's global id is the Base64 of a type and a key. */
 const GLOBAL_ID = /^([A-Z]\w*):([\w-]+)$/;
-const OF_TRANSPORT = /^(content-|accept|if-|x-qflow-|(host|user-agent|connection|origin|referer)$)|idempoten/;
+const OF_TRANSPORT = /^(content-|accept|if-|x-qflow-|(host|user-agent|connection|origin|referer)$)/;
 
 /** A text or a number that the caller of an entry has chosen. */
 export interface Value {
@@ -41,7 +42,9 @@ type Replace = (value: Omit<Value, 'place'>) => string;
 
 export const loginOf = ({ headers }: Pick<Invocation, 'headers'>): Login =>
   Object.fromEntries(
-    Object.entries(headers).flatMap(([name, text]) => (OF_TRANSPORT.test(name) || !text ? [] : [[name, String(text)]])),
+    Object.entries(headers).flatMap(([name, text]) =>
+      OF_TRANSPORT.test(name) || isIdempotencyHeader(name) || !text ? [] : [[name, String(text)]],
+    ),
   );
 
 export const withHeaders = <One extends Routed>(one: One, headers: IncomingHttpHeaders): One => ({

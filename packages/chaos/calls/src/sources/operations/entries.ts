@@ -1,5 +1,6 @@
 import type { Json } from '@qflow/checkers';
 import { groupsOf } from '@qflow/core';
+import { isIdempotencyHeader } from '@qflow/protocols';
 import { type Application, holesIn, type ItemOperation, leavesOf, operationNamed } from '@qflow/systems';
 import type { ItemEntry } from '../../engine/entries/operation.ts';
 import { detectRedelivery, routeOf } from '../../engine/entries/webhooks.ts';
@@ -38,7 +39,8 @@ export function entriesOf(instruments: Instruments): readonly WrittenOperation[]
       effect: write.method === 'DELETE' ? 'delete' : 'write',
       origin: itemOrigin(instruments, prefix),
       parent: prefix.at(-1),
-      isRetried: isRetried || headers.some(([header, value]) => /idempoten/i.test(header) && holesIn(value).length > 0),
+      isRetried:
+        isRetried || headers.some(([header, value]) => isIdempotencyHeader(header) && holesIn(value).length > 0),
       redelivery: detectRedelivery(application, [name, routeOf(write.method, write.path)], {
         headers: headers.map(([header]) => header),
         fields: fieldNamesIn(write.body),
