@@ -1,7 +1,7 @@
 import { groupsOf, type NonEmpty } from '@qflow/core';
 import { withStars } from '../instruments/http/routes.ts';
 import { isSameTable } from '../instruments/trace/call.ts';
-import { type Exchange, isSuccess, type Write } from './model/exchange.ts';
+import { type Exchange, isSuccess, reportsFailure, type Write } from './model/exchange.ts';
 import { mayOnlyQuery } from './model/invocation.ts';
 import type { UntestedReason } from './model/untested.ts';
 
@@ -149,8 +149,8 @@ export class Traffic {
 
   #endpointFrom(exchanges: NonEmpty<Exchange>): Endpoint {
     const writes = exchanges.some(({ gap }) => gap) ? [] : exchanges.filter(this.isWrite);
-    const hasClean = writes.some(({ response }) => !response.reportsError);
-    const kept = writes.filter((one) => !hasClean || !one.response.reportsError || this.#isNeeded(one));
+    const hasClean = !writes.every(reportsFailure);
+    const kept = writes.filter((one) => !hasClean || !reportsFailure(one) || this.#isNeeded(one));
     return { name: exchanges[0].endpoint, exchanges, writes: kept };
   }
 }

@@ -3,7 +3,7 @@ import { digestOf } from '../cases/case-id.ts';
 import { matchesEndpoint } from '../instruments/http/routes.ts';
 import type { Effects } from './effects.ts';
 import type { Endpoint, Traffic } from './endpoints.ts';
-import type { Exchange, Write } from './model/exchange.ts';
+import { type Exchange, reportsFailure, type Write } from './model/exchange.ts';
 
 const UPKEEP = 'changes only caches or queues';
 const ID_DIGITS = 6;
@@ -47,7 +47,7 @@ export const pathWith = (effect: string): Pick<Path, 'id' | 'effect'> => ({
 });
 
 /** A weak path has only kept caches, or has reported an error. So it is no partner for others. */
-export const isWeak = ({ effect, sample }: Path): boolean => effect === UPKEEP || sample.response.reportsError;
+export const isWeak = ({ effect, sample }: Path): boolean => effect === UPKEEP || reportsFailure(sample);
 
 type EffectsOf = Pick<Effects, 'of'>;
 

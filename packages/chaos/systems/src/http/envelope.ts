@@ -47,19 +47,30 @@ const remarksIn = (body: unknown): readonly string[] =>
     ...fieldsOf(body, 1).filter(([name, value]) => statusField.test(name) && value !== true),
   ].flatMap(([, value]) => (isRemark(value) ? [textOf(value)] : []));
 
-/** Whether the body reports a failure: `{"errors": [...]}`, `{"ok": false}`, `{"SET": [false, "..."]}`, `ERR ...`. */
-export function reportsError(body: unknown): boolean {
-  if (!isComposite(body)) return body === false || (typeof body === 'string' && failureText.test(body));
-  return (
-    fieldsOf(body).some(([name, value]) => errorField.test(name) && isRemark(value)) ||
-    fieldsOf(body, 1).some(
-      ([name, value]) =>
-        (successFlag.test(name) && (value === false || value === 0)) ||
-        (statusField.test(name) && failureText.test(textOf(value))) ||
-        (Array.isArray(value) && value[0] === false),
-    )
-  );
+/** A part of a body that suggests a failure. */
+export interface ErrorSign {
+  readonly field: string;
+  /** The text of a field such as `status`, which may also be the state of a record. */
+  readonly state?: string;
 }
+
+/** The signs in `{"errors": [...]}`, `{"ok": false}`, `{"status": "failed"}`, Webdis' `{"SET": [false, "..."]}`, and `ERR ...`. */
+export function errorSignsIn(body: unknown): readonly ErrorSign[] {
+  if (!isComposite(body))
+    return body === false || (typeof body === 'string' && failureText.test(body)) ? [{ field: '' }] : [];
+  const ofErrors = fieldsOf(body).flatMap(([field, value]) =>
+    errorField.test(field) && isRemark(value) ? { field } : [],
+  );
+  const ofFlags = fieldsOf(body, 1).flatMap(([field, value]): ErrorSign | [] => {
+    if (statusField.test(field) && failureText.test(textOf(value))) return { field, state: textOf(value) };
+    const isFalse = successFlag.test(field) && (value === false || value === 0);
+    const isOfWebdis = Array.isArray(value) && value[0] === false && typeof value[1] === 'string';
+    return isFalse || isOfWebdis ? { field } : [];
+  });
+  return [...ofErrors, ...ofFlags];
+}
+
+export const reportsError = (body: unknown): boolean => errorSignsIn(body).length > 0;
 
 /**
  * Whether the body of a 2xx acknowledges a write. A body that returns the written value is a record, whose own fields may

@@ -1,10 +1,12 @@
 import { groupsOf, type NonEmpty } from '@qflow/core';
+import { isIdempotencyHeader } from '@qflow/protocols';
+import { isRefusal } from '@qflow/systems';
 import { getOrInsert } from '../../instruments/get-or-insert.ts';
 import type { Entry, Origin, Read, State, Written } from '../../instruments/harness/entry.ts';
 import type { HttpRequest, HttpResponse } from '../../instruments/http/message.ts';
 import { writtenBy } from '../../plan/effects.ts';
 import type { Traffic } from '../../plan/endpoints.ts';
-import { type Exchange, type Verdict, verdictOf } from '../../plan/model/exchange.ts';
+import { acknowledges, type Exchange, type Verdict, verdictOf } from '../../plan/model/exchange.ts';
 import { addressOfRead, fieldsOf, type Invocation, lacksResponse } from '../../plan/model/invocation.ts';
 import { idsIn, withNewIds } from '../../plan/model/new-ids.ts';
 import { withRetryJob } from '../entries/deliveries.ts';
@@ -14,16 +16,6 @@ import { checkpointOrigin } from '../origins/checkpoint.ts';
 import type { Replayable } from './replayable.ts';
 
 const SUCCESS: Verdict = { status: 200, location: '', reportsError: false };
-
-/** After a recorded redirect, a 200 is a form that shows its errors, and another place is a login or a message. */
-const acknowledges = (usual: Verdict, { status, location, reportsError, hasNullPayload }: Verdict): boolean =>
-  Math.floor(status / 100) === Math.floor(usual.status / 100) &&
-  (usual.reportsError || !reportsError) &&
-  (usual.hasNullPayload !== false || !hasNullPayload) &&
-  (location === usual.location || parentOf(location) === parentOf(usual.location));
-
-/** The last part of a path may be a generated name. */
-const parentOf = (path: string): string => path.replace(/(?<=.\/)[^/]+\/?$/, '*');
 
 /** The read by which a test has followed a write: the one that it has sent most often before its next write. */
 function pollAfter(write: Exchange, { exchanges, isRead }: Traffic): Exchange | undefined {
@@ -175,7 +167,7 @@ export class Replayer {
       path: { title, id: paths.of(exchange)?.id },
       effect: request.method === 'DELETE' ? 'delete' : 'write',
       origin: this.#originOf(from),
-      isRetried: Object.keys(request.headers).some((header) => header.includes('idempoten')),
+      isRetried: Object.keys(request.headers).some(isIdempotencyHeader),
       hasJobs: sample === undefined || exchanges.some((one) => one.hasJobs),
       silentMs: exchanges.reduce((most, { silentMs = 0 }) => Math.max(most, silentMs), 0),
       isOfOtherActor: invocation.actor !== undefined,
@@ -191,7 +183,10 @@ export class Replayer {
       isQuery: exchange.isRead,
       replay: isKnown ? exchange : undefined,
     } as const;
-    const accepts = (response: HttpResponse) => acknowledges(usual, verdictOf(response));
+    const { refused } = instruments.application.requests;
+    const accepts = (response: HttpResponse) =>
+      acknowledges(usual, verdictOf(response)) &&
+      !(refused && isRefusal({ status: response.status, text: String(response.body) }, refused));
     const polled = given.hasJobs && [exchange, ...exchanges].find((one) => one.ids && pollAfter(one, traffic));
     const poll = polled && pollAfter(polled, traffic);
     return recordedEntry(instruments, given, withRetryJob(request, exchange.changes), accepts, (response, state) => {

@@ -1,7 +1,7 @@
 import type { Route } from '@qflow/adapters';
 import { groupsOf } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
-import { reportsError } from '@qflow/systems';
+import { type ErrorSign, errorSignsIn, reportsError } from '@qflow/systems';
 import { type HttpResponse, jsonIn } from '../../instruments/http/message.ts';
 import type { Checkpoint } from '../../instruments/rewind/timeline.ts';
 import type { Change, Gap } from '../../instruments/state/stores.ts';
@@ -21,6 +21,7 @@ export interface Verdict {
   /** The path of a redirect, without its ids. */
   readonly location: string;
   readonly reportsError: boolean;
+  readonly errorSigns?: readonly ErrorSign[];
   /** A page may be a form that shows its errors. */
   readonly isPage?: boolean;
   /** As the refusal of a mutation whose query asks for no errors. Undefined where no body was read. */
@@ -78,8 +79,31 @@ export const verdictOf = ({ status, headers, body }: HttpResponse): Verdict => (
   location: status >= 300 ? withoutIds(headers.location ?? '') : '',
   isPage: headers['content-type']?.includes('html') === true,
   reportsError: reportsError(jsonIn(body) ?? {}),
+  errorSigns: errorSignsIn(jsonIn(body) ?? {}),
   hasNullPayload: hasNullPayload(jsonIn(body)),
 });
+
+/** After a recorded redirect, a 200 is a form that shows its errors, and another place is a login or a message. */
+export function acknowledges(usual: Verdict, { status, location, errorSigns = [], hasNullPayload }: Verdict): boolean {
+  const isUsual = (sign: ErrorSign) =>
+    usual.errorSigns?.some(({ field, state }) => field === sign.field && state === sign.state);
+  return (
+    Math.floor(status / 100) === Math.floor(usual.status / 100) &&
+    errorSigns.every(isUsual) &&
+    (usual.hasNullPayload !== false || !hasNullPayload) &&
+    (location === usual.location || parentOf(location) === parentOf(usual.location))
+  );
+}
+
+/** The last part of a path may be a generated name. */
+const parentOf = (path: string): string => path.replace(/(?<=.\/)[^/]+\/?$/, '*');
+
+/** Whether a write reports a failure of its own. `"status": "busy"` is none where the write has stored that state. */
+export function reportsFailure({ response, changes }: Pick<Write, 'response' | 'changes'>): boolean {
+  const isStored = ({ state }: ErrorSign): boolean =>
+    state !== undefined && changes.some(({ after }) => after?.includes(JSON.stringify(state)));
+  return response.reportsError && !response.errorSigns?.every(isStored);
+}
 
 /** Only a write in a test has rows. */
 export const footprintIn = ({ footprint }: Exchange): Footprint => footprint ?? { namings: [], rows: [], written: [] };
