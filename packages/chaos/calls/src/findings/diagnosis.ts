@@ -5,6 +5,7 @@ import { listsLog, noiseIn } from '../instruments/effects/noise.ts';
 import { excuseOf, reasonOf } from '../judge/excuses.ts';
 import { consequenceOf, isFailure } from '../judge/levels.ts';
 import { noiseOf } from '../judge/signs/noise.ts';
+import { adviceToDeclare } from './declarations.ts';
 import { adviceToIgnore, listOf, quoted } from './ignoring.ts';
 import { isRace, type Occurrence } from './occurrence.ts';
 import { phrasesOf } from './phrases.ts';
@@ -64,11 +65,12 @@ export function hintOf(occurrence: Occurrence): string | undefined {
     const { because, yieldsToCompare } = reasonOf(excuse);
     const rows = excuse === 'stamp' || excuse === 'log' ? noiseAmongRows(violation) : violation.mismatch;
     const advice = yieldsToCompare && rows ? ` To fail on it, add under "target": compare: ${listOf(rows)}` : '';
-    return `Only a note, since ${because}.${advice}`;
+    return [`Only a note, since ${because}.${advice}`, violation.rule === 'half-done-across-systems' && adviceToDeclare(occurrence)].filter(Boolean).join(' ');
   }
   const ofRule = ruleOf(violation).hint?.(violation);
   if (violation.needsTwoProcesses) return adviceOnGuesses(occurrence) ?? TWO_PROCESSES;
-  return adviceOnGuesses(occurrence) ?? ofRule ?? adviceToIgnore(withoutNoise(occurrence));
+  const advice = [adviceToDeclare(occurrence), adviceToIgnore(withoutNoise(occurrence))].filter(Boolean).join('. ');
+  return adviceOnGuesses(occurrence) ?? ofRule ?? (advice || undefined);
 }
 
 function adviceOnGuesses({ requests = [] }: Occurrence): string | undefined {

@@ -128,9 +128,20 @@ export class Session {
     return this.#redis('SET', key, () => (options.includes('NX') && keys.has(key) ? undefined : keys.set(key, entry)));
   }
 
-  post(target: string, idempotencyKey: string | null = null): Promise<void> {
-    const response = JSON.stringify({ id: this.#data.next(target) });
-    const http = { method: 'POST', target, idempotencyKey, request: '{}', response };
+  async post(target: string, idempotencyKey: string | null = null): Promise<void> {
+    await this.create(target, {}, idempotencyKey);
+  }
+
+  /** A POST with a body. Resolves with the id of its result. */
+  create(target: string, body: object, idempotencyKey: string | null = null): Promise<number> {
+    const id = this.#data.next(target);
+    const http = {
+      method: 'POST',
+      target,
+      idempotencyKey,
+      request: JSON.stringify(body),
+      response: JSON.stringify({ id }),
+    };
     const sent = {
       to: 'provider',
       protocol: 'http',
@@ -139,7 +150,7 @@ export class Session {
       writes: [target],
       http,
     } as const;
-    return this.#outside(sent, () => ({ isDurable: true }));
+    return this.#outside(sent, () => ({ isDurable: true })).then(() => id);
   }
 
   /** A call to `provider`, where its link is encrypted. */
