@@ -5,18 +5,15 @@ const DEEPEST = 8;
 
 /** These values open nothing. */
 const harmlessName = /[cx]srf|flash|messages?$|(page|sync|next|continuation)[_-]?token/i;
-/** A `code` may also be a status, such as 200 or "OK". */
-const isVoucher = (name: string, value: string): boolean =>
-  /(code|voucher|coupon|pin)$/i.test(name) && /^(?=.*\d)[\w-]{5,}$/.test(value);
 const jwt = /\beyJ[\w-]+\.[\w-]+\./;
 
-/** The values of a document that grant something to their holder. */
+/** The credentials in a document. A voucher has no form of its own, and shows only beside other responses: see `haveOwnCodes`. */
 export function tokensIn(value: unknown, name = '', depth = 0): readonly string[] {
   if (harmlessName.test(name) || depth > DEEPEST) return [];
   if (typeof value === 'string') {
     const query = /^\S*[?#](\S+)$/.exec(value)?.[1];
     if (query !== undefined) return tokensIn(Object.fromEntries(new URLSearchParams(query)), '', depth + 1);
-    return isSecretField(name, value) || isVoucher(name, value) || jwt.test(value) ? [value] : [];
+    return isSecretField(name, value) || jwt.test(value) ? [value] : [];
   }
   if (typeof value !== 'object' || value === null) return [];
   return Object.entries(value).flatMap(([key, inner]) => tokensIn(inner, Array.isArray(value) ? name : key, depth + 1));

@@ -61,14 +61,15 @@ function compareWithNearest(record: Judging<'race'>): Comparison {
   return { race, expected, grader, possible, candidates, nearest, mismatch, differing, isNoise, evidence };
 }
 
-function permits(ending: Ending, race: Ending, index: number, { requests }: Expected): boolean {
+function permits(ending: Ending, race: Ending, index: number, expected: Expected): boolean {
+  const { requests } = expected;
   const reply = ending.replies[index];
   // The item is gone either way, unless the description counts on the refusal.
   const isSecondDelete =
     requests[index] === 'delete' &&
     findsNothing(reply) &&
     reply?.outcome !== 'refused' &&
-    !handsOutData(race, requests);
+    !handsOutData(race, expected);
   return requests[index] === 'read' || isSecondDelete || isAccepted(ending, index) || !isAccepted(race, index);
 }
 

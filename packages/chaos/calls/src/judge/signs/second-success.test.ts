@@ -58,7 +58,7 @@ test.each([
   [{ location: '/welcome?access_token=fresh' }, '', true],
   [{ location: '/labels?page=2' }, '', false],
   [{}, '{"data": {"accessToken": "fresh"}}', true],
-  [{}, '{"code": "GIFT-4711"}', true],
+  [{}, '{"zipcode": "10115"}', false],
   [{}, '{"code": "OK", "id": "0f8fad5b-d9cb-469f-a165-70867728950e"}', false],
 ])('the headers %j with the body %s hand out a token: %s', (headers, body, expected) => {
   const request = { method: 'POST', url: '/', headers: { cookie: 'sid=known' }, body: Buffer.alloc(0) };
@@ -91,6 +91,9 @@ test.each<[string, boolean, 'write' | 'delete', string, Partial<End>]>([
   const reply = { ...success, request, ...end };
 
   expect(
-    handsOutData({ lines: new Masks().linesOf([note]), replies: [reply, reply], responses }, [effect, effect]),
+    handsOutData(
+      { lines: new Masks().linesOf([note]), replies: [reply, reply], responses },
+      { requests: [effect, effect], endings: [] },
+    ),
   ).toBe(expected);
 });

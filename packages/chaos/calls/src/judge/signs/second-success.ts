@@ -5,6 +5,7 @@
  * also leave the data of one, and admit two people. So a second success is harmless only if it deletes a row or finds the row that it
  * would add, and hands out no token, no cookie and no content of the deleted row.
  */
+
 import type { SecondSuccess } from '../../cases/violation.ts';
 import { isNumber } from '../../instruments/effects/amounts.ts';
 import { isRead, storedIn } from '../../instruments/effects/compare.ts';
@@ -17,6 +18,7 @@ import type { Call } from '../../instruments/trace/call.ts';
 import type { Grader } from '../grader.ts';
 import type { Ending, Expected } from '../record.ts';
 import { amountsIn } from './amounts.ts';
+import { haveOwnCodes } from './own-codes.ts';
 
 /** A shorter text may stand in a page by chance. */
 const LEAST_IN_PAGE = 8;
@@ -35,8 +37,8 @@ function isEdit({ fact }: Line): boolean {
   return fact.kind === 'added' && (isSent(fact) || amountsIn(fact).length > 0);
 }
 
-export const handsOutData = (race: Ending, requests: Expected['requests']): boolean =>
-  race.replies.some((reply) => reply?.hasToken) || returnsDeletedRow(race, requests);
+export const handsOutData = (race: Ending, { requests, endings }: Pick<Expected, 'requests' | 'endings'>): boolean =>
+  race.replies.some((reply) => reply?.hasToken) || haveOwnCodes(race, endings) || returnsDeletedRow(race, requests);
 
 /** Whether both callers have got the content of a row that the race deletes. */
 function returnsDeletedRow({ replies, responses, lines }: Ending, requests: Expected['requests']): boolean {
@@ -92,6 +94,6 @@ export function judgeSecondSuccess(race: Ending, { endings, requests }: Expected
     lost: lost.map(({ fact }) => fact),
     isDataRight,
     returnsRow: returnsDeletedRow(race, requests),
-    isHarmless: isDataRight && onlyDeletesOrFinds && !handsOutData(race, requests) && !isRefusalPromised,
+    isHarmless: isDataRight && onlyDeletesOrFinds && !handsOutData(race, { requests, endings }) && !isRefusalPromised,
   };
 }
