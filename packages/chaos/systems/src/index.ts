@@ -36,7 +36,7 @@ export { leavesOf } from './http/fields.ts';
 export type { Hosting, HostingKind } from './http/hosting.ts';
 export { placeholders } from './http/placeholders.ts';
 export { refusesOutsideCalls } from './http/refusal.ts';
-export { isRefusal } from './http/refusals.ts';
+export { isRefusal, type Refusals } from './http/refusals.ts';
 export type { RequestTemplate, Step } from './http/request-template.ts';
 export { allHolesOf, holesIn, holesOf } from './http/request-template.ts';
 export { checkRequests, requestsSchema } from './http/requests.ts';

@@ -1,6 +1,5 @@
 import { groupsOf, type NonEmpty } from '@qflow/core';
 import { isIdempotencyHeader } from '@qflow/protocols';
-import { isRefusal } from '@qflow/systems';
 import { getOrInsert } from '../../instruments/get-or-insert.ts';
 import type { Entry, Origin, Read, State, Written } from '../../instruments/harness/entry.ts';
 import type { HttpRequest, HttpResponse } from '../../instruments/http/message.ts';
@@ -184,9 +183,7 @@ export class Replayer {
       replay: isKnown ? exchange : undefined,
     } as const;
     const { refused } = instruments.application.requests;
-    const accepts = (response: HttpResponse) =>
-      acknowledges(usual, verdictOf(response)) &&
-      !(refused && isRefusal({ status: response.status, text: String(response.body) }, refused));
+    const accepts = (response: HttpResponse) => acknowledges(usual, verdictOf(response, refused));
     const polled = given.hasJobs && [exchange, ...exchanges].find((one) => one.ids && pollAfter(one, traffic));
     const poll = polled && pollAfter(polled, traffic);
     return recordedEntry(instruments, given, withRetryJob(request, exchange.changes), accepts, (response, state) => {

@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import type { Change } from '../../instruments/state/stores.ts';
 import { acknowledges, reportsFailure, verdictOf } from './exchange.ts';
 
-const verdict = (body: object) => verdictOf({ status: 200, headers: {}, body: Buffer.from(JSON.stringify(body)) });
+const verdict = (body: object, refused?: readonly string[]) =>
+  verdictOf({ status: 200, headers: {}, body: Buffer.from(JSON.stringify(body)) }, refused);
 
 test.each([
   [{ status: 'free' }, { status: 'busy' }, false],
@@ -22,4 +23,12 @@ test.each([
   const changes = [{ after: JSON.stringify(row) } as Change];
 
   expect(reportsFailure({ response: verdict(body), changes })).toBe(expected);
+});
+
+test('a refusal in words of its own acknowledges a write, until the description names it', () => {
+  const usual = verdict({ result: 'ok' });
+
+  expect(acknowledges(usual, verdict({ result: 'nok' }))).toBe(true);
+  expect(acknowledges(usual, verdict({ result: 'nok' }, ['nok']))).toBe(false);
+  expect(acknowledges(usual, verdict({ result: 'ok' }, ['nok']))).toBe(true);
 });

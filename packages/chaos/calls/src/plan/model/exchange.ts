@@ -1,7 +1,7 @@
 import type { Route } from '@qflow/adapters';
 import { groupsOf } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
-import { type ErrorSign, errorSignsIn, reportsError } from '@qflow/systems';
+import { type ErrorSign, errorSignsIn, isRefusal, type Refusals, reportsError } from '@qflow/systems';
 import { type HttpResponse, jsonIn } from '../../instruments/http/message.ts';
 import type { Checkpoint } from '../../instruments/rewind/timeline.ts';
 import type { Change, Gap } from '../../instruments/state/stores.ts';
@@ -22,6 +22,8 @@ export interface Verdict {
   readonly location: string;
   readonly reportsError: boolean;
   readonly errorSigns?: readonly ErrorSign[];
+  /** It matches the description's `refused`. */
+  readonly isRefused?: boolean;
   /** A page may be a form that shows its errors. */
   readonly isPage?: boolean;
   /** As the refusal of a mutation whose query asks for no errors. Undefined where no body was read. */
@@ -74,8 +76,9 @@ export interface Exchange {
   readonly calls: readonly Call[];
 }
 
-export const verdictOf = ({ status, headers, body }: HttpResponse): Verdict => ({
+export const verdictOf = ({ status, headers, body }: HttpResponse, refused?: Refusals): Verdict => ({
   status,
+  ...(refused && { isRefused: isRefusal({ status, text: String(body) }, refused) }),
   location: status >= 300 ? withoutIds(headers.location ?? '') : '',
   isPage: headers['content-type']?.includes('html') === true,
   reportsError: reportsError(jsonIn(body) ?? {}),
@@ -84,11 +87,15 @@ export const verdictOf = ({ status, headers, body }: HttpResponse): Verdict => (
 });
 
 /** After a recorded redirect, a 200 is a form that shows its errors, and another place is a login or a message. */
-export function acknowledges(usual: Verdict, { status, location, errorSigns = [], hasNullPayload }: Verdict): boolean {
+export function acknowledges(
+  usual: Verdict,
+  { status, location, isRefused, errorSigns = [], hasNullPayload }: Verdict,
+): boolean {
   const isUsual = (sign: ErrorSign) =>
     usual.errorSigns?.some(({ field, state }) => field === sign.field && state === sign.state);
   return (
     Math.floor(status / 100) === Math.floor(usual.status / 100) &&
+    !isRefused &&
     errorSigns.every(isUsual) &&
     (usual.hasNullPayload !== false || !hasNullPayload) &&
     (location === usual.location || parentOf(location) === parentOf(usual.location))
