@@ -215,6 +215,7 @@ export {
   endpointsIn,
   endpointsOf,
   hasVerdict,
+  lacksCases,
   mayStayUntested,
   type Unit,
   unitsOf,

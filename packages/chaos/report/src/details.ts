@@ -94,7 +94,9 @@ export interface MissingPart extends LeftOut {
 
 /** What was left out of the experiments that ran, each part once. */
 export const partsLeftOut = (result: ChaosTestResults): readonly MissingPart[] =>
-  eachOnce(detailsOf(result).flatMap(({ id, leftOut = [] }) => leftOut.map((part) => [id, part] as const)));
+  eachOnce(
+    detailsOf(result).flatMap(({ id, leftOut = [] }) => leftOut.map(({ entries, ...part }) => [id, part] as const)),
+  );
 
 /** Equal things as one, with the experiments that have them. */
 function eachOnce<Thing extends object>(

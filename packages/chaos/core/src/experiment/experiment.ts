@@ -17,7 +17,7 @@ export const leftOutSchema = z.strictObject({
   lacks: z.string().optional(),
   /** The check whose findings may therefore be missing. */
   check: z.string().optional(),
-  /** The endpoints or operations at which a finding of any check may therefore be missing. */
+  /** Present where cases were due and have not run: their endpoints or operations. A finding of any check may be missing there. */
   entries: z.array(z.string()).optional(),
 });
 

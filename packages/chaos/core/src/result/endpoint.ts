@@ -1,7 +1,8 @@
 import type { History } from '@qflow/checkers';
 import * as z from 'zod';
+import { groupsOf } from '../groups.ts';
 import { caseEvents, valuesOfEvents } from './case.ts';
-import { withoutRemovedKeys } from './migrate.ts';
+import { migrateEndpoint } from './migrate.ts';
 
 /** The check that an untested endpoint leaves open. */
 export const ENDPOINTS_TESTED = 'endpoints-tested';
@@ -13,11 +14,14 @@ const outcomeFields = {
   /** In the recording. */
   requests: z.number(),
   cases: z.number(),
-  outcome: z.enum(['passed', 'failed', 'untested', 'skipped']),
+  /** `partial`: nothing has failed, but some cases that its calls ask for have not run. */
+  outcome: z.enum(['passed', 'partial', 'failed', 'untested', 'skipped']),
   /** A kind, such as `status-differs`. Of a skipped one: `skip`, `not-selected`, `no-time`, `cut-short`, `no-case`, `no-race` or `no-traffic`. */
   cause: z.string().optional(),
   why: z.string().optional(),
   fix: z.string().optional(),
+  /** The cases that were due and have not run. Each is the `what` of an entry in `leftOut`, which has the reason. */
+  missing: z.array(z.string()).optional(),
   /** Of an untested one: the baseline file names it, so it decides nothing. */
   isKnown: z.literal(true).optional(),
 };
@@ -54,13 +58,21 @@ const currentSchema = z.strictObject({
   paths: z.array(pathSchema).optional(),
 });
 
-export const endpointSchema = z.preprocess(withoutRemovedKeys, currentSchema);
+export const endpointSchema = z.preprocess(migrateEndpoint, currentSchema);
 
 export type EndpointResult = z.infer<typeof endpointSchema>;
 export type PathResult = z.infer<typeof pathSchema>;
 
 export const hasVerdict = ({ outcome }: Pick<EndpointResult, 'outcome'>): boolean =>
-  outcome === 'passed' || outcome === 'failed';
+  outcome === 'passed' || outcome === 'partial' || outcome === 'failed';
+
+/** Whether a case that was due for this path or endpoint has not run. The user's own choice, as by `skip`, makes no case due. */
+export const lacksCases = ({ outcome, cause = '', missing, extent }: Partial<PathResult>): boolean =>
+  outcome === 'partial' ||
+  outcome === 'untested' ||
+  missing !== undefined ||
+  extent !== undefined ||
+  ['no-time', 'cut-short', 'no-race', 'internal-error'].includes(cause);
 
 /** A defect of this tool is no trait of an endpoint, so no baseline file excuses it. */
 export const mayStayUntested = ({ cause }: Pick<EndpointResult, 'cause'>): boolean => cause !== 'internal-error';
@@ -75,6 +87,7 @@ type WithEndpoints = { readonly endpoints?: readonly EndpointResult[] | undefine
 const precedence = [
   'failed',
   'untested',
+  'partial',
   'passed',
   'no-time',
   'cut-short',
@@ -87,6 +100,17 @@ const precedence = [
 const rankOf = ({ outcome, cause = '' }: EndpointResult | PathResult): number =>
   precedence.indexOf(outcome === 'skipped' ? cause : outcome);
 
+/** The worst of several parts stands for them all. It passes only if none of them lacks a case. */
+function standingFor<One extends EndpointResult | PathResult>(worst: One, parts: readonly One[]): One {
+  const missing = [...new Set(parts.flatMap((part) => part.missing ?? []))];
+  return {
+    ...worst,
+    cases: parts.reduce((sum, { cases }) => sum + cases, 0),
+    ...(worst.outcome === 'passed' && parts.some(lacksCases) && { outcome: 'partial' }),
+    ...(missing.length > 0 && { missing }),
+  };
+}
+
 /** A path that the baseline file allows to be untested leaves the verdict to the others. */
 export function endpointFrom(
   { name, requests }: Pick<EndpointResult, 'name' | 'requests'>,
@@ -94,8 +118,11 @@ export function endpointFrom(
 ): EndpointResult {
   const deciding = paths.filter(({ isKnown }) => !isKnown || !paths.some(hasVerdict));
   const [worst] = deciding.sort((a, b) => rankOf(a) - rankOf(b));
-  const { id, effect, request, suites, extent, statements, code, tests, partners, ...verdict } = worst!;
-  return { name, ...verdict, requests, cases: paths.reduce((sum, { cases }) => sum + cases, 0), paths };
+  const { id, effect, request, suites, extent, statements, code, tests, partners, ...verdict } = standingFor(
+    worst!,
+    paths,
+  );
+  return { name, ...verdict, requests, paths };
 }
 
 /** A path with the name of its endpoint, or an endpoint that has none. */
@@ -106,8 +133,9 @@ export const unitsOf = (endpoint: EndpointResult): readonly Unit[] =>
 
 /** The reason why these endpoints leave a run inconclusive. */
 export function whyUntested(endpoints: readonly EndpointResult[], source = 'traffic'): string | undefined {
-  const open = endpoints.flatMap(unitsOf).filter(({ outcome, isKnown }) => outcome === 'untested' && !isKnown);
-  const broken = open.find((one) => !mayStayUntested(one));
+  const units = endpoints.flatMap(unitsOf);
+  const open = units.filter(({ outcome, isKnown }) => outcome === 'untested' && !isKnown);
+  const broken = units.find((one) => !mayStayUntested(one));
   if (broken !== undefined) return `${broken.name} is untested after an ${broken.why}`;
   const gone = open.filter(({ cause }) => cause === 'gone');
   const [first, ...others] = gone.length > 0 ? gone : open;
@@ -121,12 +149,8 @@ export function whyUntested(endpoints: readonly EndpointResult[], source = 'traf
 
 /** The worst of those with one key, with the cases of all. */
 function worstOfEach<One extends EndpointResult | PathResult>(all: readonly One[], keyOf: (one: One) => string): One[] {
-  const worst = new Map<string, One>();
-  for (const one of all.toSorted((a, b) => rankOf(a) - rankOf(b) || (keyOf(a) < keyOf(b) ? -1 : 1))) {
-    const known = worst.get(keyOf(one));
-    worst.set(keyOf(one), known === undefined ? one : { ...known, cases: known.cases + one.cases });
-  }
-  return [...worst.values()];
+  const sorted = all.toSorted((a, b) => rankOf(a) - rankOf(b) || (keyOf(a) < keyOf(b) ? -1 : 1));
+  return groupsOf(sorted, keyOf).map((same) => standingFor(same[0], same));
 }
 
 /** Each endpoint of a run once, the worst first. Every part of the run lists them all, and tests its own. */

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { endpointSchema } from './endpoint.ts';
 import { migrateResult, withMigratedSummary } from './migrate.ts';
 import { printRerun, type Rerun } from './replay.ts';
 
@@ -73,3 +74,15 @@ test.for([withMigratedSummary(earlier), null, 'text', { summary: {} }])(
     expect(withMigratedSummary(value)).toBe(value);
   },
 );
+
+test('an endpoint of 0.7.0 that has passed with only its best cases is partial', () => {
+  const passed = { requests: 1, cases: 2, outcome: 'passed' };
+  const path = { id: 'a', effect: '', request: '', ...passed };
+
+  expect(
+    endpointSchema.parse({ name: 'POST /a', ...passed, paths: [path, { ...path, extent: 'best' }] }),
+  ).toMatchObject({
+    outcome: 'partial',
+    paths: [{ outcome: 'passed' }, { outcome: 'partial' }],
+  });
+});

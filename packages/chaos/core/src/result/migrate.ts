@@ -13,6 +13,24 @@ export function withoutRemovedKeys(stored: unknown): unknown {
   return Array.isArray(kept.paths) ? { ...kept, paths: kept.paths.map(withoutRemovedKeys) } : kept;
 }
 
+const earlierOutcome = z.looseObject({
+  outcome: z.string(),
+  cause: z.string().optional(),
+  extent: z.string().optional(),
+});
+const earlierEndpoint = earlierOutcome.extend({ paths: z.array(earlierOutcome) });
+
+/** Up to 0.7.0, an endpoint and its path have `passed` although the time has not sufficed for all their cases. */
+export function migrateEndpoint(given: unknown): unknown {
+  const stored = withoutRemovedKeys(given);
+  if (!z.validate(earlierEndpoint, stored)) return stored;
+  type Part = z.infer<typeof earlierOutcome>;
+  const wasCut = ({ extent, cause }: Part): boolean => extent !== undefined || cause === 'no-time';
+  const migrated = (one: Part, parts: readonly Part[]): Part =>
+    one.outcome === 'passed' && parts.some(wasCut) ? { ...one, outcome: 'partial' } : one;
+  return { ...migrated(stored, stored.paths), paths: stored.paths.map((path) => migrated(path, [path])) };
+}
+
 const figure = z.looseObject({
   value: z.number().nullable(),
   atLeast: z.number().optional(),

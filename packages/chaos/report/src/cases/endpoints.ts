@@ -7,6 +7,7 @@ import {
   findingsOf,
   groupBy,
   hasVerdict,
+  mayStayUntested,
   type PathResult,
   wasInjected,
 } from '@qflow/core';
@@ -22,12 +23,8 @@ const skipWords: Readonly<Record<string, string>> = {
   'no-traffic': 'never reached by the traffic',
 };
 
-const isInPart = (one: EndpointResult | PathResult): boolean =>
-  'id' in one ? one.extent !== undefined : (one.paths ?? []).some((path) => path.extent || path.cause === 'no-time');
-
 export function endpointWord(one: EndpointResult | PathResult): string {
   const { outcome, cause = '', isKnown } = one;
-  if (outcome === 'passed' && isInPart(one)) return 'tested in part';
   if (isKnown && outcome === 'failed') return 'with known findings';
   if (isKnown) return 'untested, as in the baseline file';
   return (outcome === 'skipped' && skipWords[cause]) || outcome;
@@ -48,8 +45,19 @@ export function endpointsOfRun(result: ChaosTestResults): readonly EndpointResul
   );
 }
 
+/** The reason why an endpoint or a path has no whole verdict. */
+export const whyOf = ({ why, missing }: Pick<EndpointResult, 'why' | 'missing'>): string | undefined =>
+  why ?? (missing && `not run: ${missing.join('; ')}`);
+
+/** One line for each endpoint that is partial, for the formats without a table of endpoints. */
+export const partialEndpointLines = (endpoints: readonly EndpointResult[] = []): readonly string[] =>
+  endpoints
+    .filter(({ outcome }) => outcome === 'partial')
+    .map((one) => `Partial: ${one.name} (${whyOf(one) ?? 'not all its cases have run'})`);
+
 /** The cause of the endpoint stands at one of its paths, and need not stand twice. */
-export const isToldByPath = ({ why, paths = [] }: EndpointResult): boolean => paths.some((path) => path.why === why);
+export const isToldByPath = (one: EndpointResult): boolean =>
+  (one.paths ?? []).some((path) => whyOf(path) === whyOf(one));
 
 const pathName = (endpoint: string, id: string): string => `${endpoint} (path ${id})`;
 
@@ -63,7 +71,7 @@ export function endpointCounts(endpoints: readonly EndpointResult[]): string {
   return `${counted(endpoints.length, 'write endpoint')}: ${counts.join('; ')}`;
 }
 
-const worstFirst = ['failed', 'untested', 'passed', 'skipped'];
+const worstFirst = ['failed', 'untested', 'partial', 'passed', 'skipped'];
 
 /** The paths of each endpoint that has several. @param most endpoints, and paths of each */
 export function pathLists(endpoints: readonly EndpointResult[], most: number) {
@@ -87,9 +95,16 @@ const restOf = ({ length }: readonly unknown[], most: number): readonly string[]
 const isGap = ({ outcome, cause, isKnown }: EndpointResult | PathResult): boolean =>
   outcome === 'untested' ? !isKnown : cause !== 'skip' && cause !== 'not-selected' && outcome === 'skipped';
 
+/** The finding of a failed path stands, and the report names a defect of the tool beside it. */
+const withDefectsShown = <One extends EndpointResult | PathResult>(one: One): One =>
+  mayStayUntested(one) ? one : { ...one, outcome: 'untested', isKnown: undefined };
+
 function gapsOf(endpoint: EndpointResult): readonly EndpointResult[] {
   const { name, paths = [] } = endpoint;
-  const open = paths.filter(isGap).map((path) => ({ ...path, name: pathName(name, path.id) }));
+  const open = paths
+    .map(withDefectsShown)
+    .filter(isGap)
+    .map((path) => ({ ...path, name: pathName(name, path.id) }));
   return isGap(endpoint) && (paths.length === 1 || open.length === 0) ? [endpoint] : open;
 }
 

@@ -7,10 +7,10 @@ import { overviewOf } from './overview.ts';
 
 const whole = { outcome: 'passed' } as const;
 const onlyRaced = { outcome: 'passed', suites: ['races'] } satisfies Partial<PathResult>;
-const onlyBest = { outcome: 'passed', extent: 'best' } as const;
+const onlyBest = { outcome: 'partial', extent: 'best' } as const;
 const unreached = { outcome: 'skipped', cause: 'no-time' } as const;
 
-type Path = Pick<PathResult, 'outcome' | 'cause' | 'suites' | 'extent'>;
+type Path = Pick<PathResult, 'outcome' | 'cause' | 'suites' | 'extent' | 'missing' | 'isKnown'>;
 
 /** It has the outcome of its first path. */
 function endpoint(name: string, ...paths: readonly [Path, ...Path[]]): EndpointResult {
@@ -76,4 +76,35 @@ test.each(formats.map((format) => [format.name, format] as const))('%s calls a b
 
   expect(content).toContain(PARTIAL);
   expect(content).not.toContain('Passed');
+});
+
+const fullRun = (...endpoints: EndpointResult[]) => boundedRun(endpoints, { isBounded: undefined });
+const missing = ['its deadlocks'];
+const lacking = { ...endpoint('POST /b', { outcome: 'partial', missing }), missing };
+
+test.each([
+  ['all its cases', whole, 'Passed: no findings · 2 of 2 endpoints tested'],
+  ['no case that applies', { outcome: 'skipped', cause: 'no-case' }, 'Passed: no findings · 1 of 2 endpoints tested'],
+  ['a case that did not run', lacking, 'Partial: no findings · 1 of 2 endpoints tested, 1 more in part'],
+  ['an accepted obstacle', { outcome: 'untested', isKnown: true }, 'Partial: no findings · 1 of 2 endpoints tested'],
+] as const)('a full run with an endpoint that has %s', (_, path, line) => {
+  expect(overviewOf(fullRun(endpoint('POST /a', whole), endpoint('POST /b', path))).line).toBe(line);
+});
+
+test.each(formats.map((format) => [format.name, format] as const))('%s names a partial endpoint', (_, format) => {
+  const { content } = format.render(fullRun(lacking))[0]!;
+
+  expect(content).toContain('Partial: no findings · 0 of 1 endpoint tested, 1 more in part');
+  expect(content).toMatch(/Partial: POST \/b|POST \/b[\s\S]{0,200}partial/);
+  expect(content).toContain('its deadlocks');
+});
+
+test('the console names a partial endpoint', () => {
+  expect(summary(fullRun(lacking), { width: undefined, colors: false })).toContain('Partial endpoints: POST /b');
+});
+
+test('the console names an internal error beside a failure of its path', () => {
+  const broken = endpoint('POST /a', { outcome: 'failed', cause: 'internal-error' });
+
+  expect(summary(fullRun(broken), { width: undefined, colors: false })).toContain('Not tested (internal-error)');
 });

@@ -2,9 +2,11 @@ import {
   type ChaosTestResults,
   counted,
   type EndpointResult,
+  type ExperimentResult,
   failsRun,
   hasVerdict,
   type Level,
+  lacksCases,
   namesBehind,
   type Unit,
   unitsOf,
@@ -33,7 +35,7 @@ export function overviewOf(result: ChaosTestResults, failsFrom?: Level) {
   const hasFailed = worst !== 'aborted' && findings.some((one) => failsRun(one, failsFrom));
   const isOpen = worst === 'pass' && result.exitCode === 3;
   const verdict = hasFailed ? 'fail' : isOpen ? 'inconclusive' : worst;
-  const isPartial = verdict === 'pass' && isBounded(result);
+  const isPartial = verdict === 'pass' && detailsOf(result).some(isInPart);
   const hasOnlyErrors = verdict === 'fail' && !hasFailed && failsFrom === 'wrong-data';
   const word = isPartial ? 'Partial' : hasOnlyErrors ? 'No wrong data' : words[verdict];
   const counts = levelCounts(findings);
@@ -41,21 +43,20 @@ export function overviewOf(result: ChaosTestResults, failsFrom?: Level) {
   return { verdict, isPartial, word, counts, reach, line: `${word}: ${counts} · ${reach}` } as const;
 }
 
-/** The last line of a bounded run in which nothing has failed. No format may show such a run as a plain pass. */
+/** The last line of a run in which nothing has failed, and not every case has run. No format may show such a run as a plain pass. */
 export function partialLineOf(result: ChaosTestResults, failsFrom?: Level): string | undefined {
-  if (!isBounded(result)) return undefined;
+  if (!detailsOf(result).some(isInPart)) return undefined;
   const { isPartial, line } = overviewOf(result, failsFrom);
   return isPartial ? line : undefined;
 }
 
-const isBounded = (result: ChaosTestResults): boolean => detailsOf(result).some((detail) => detail.isBounded);
+/** Whether the time of an experiment was limited, or one of its endpoints lacks a case. An endpoint that is gone has none. */
+export const isInPart = ({ isBounded, endpoints = [] }: ExperimentResult): boolean =>
+  isBounded === true || endpoints.some((one) => one.requests > 0 && unitsOf(one).some(lacksCases));
 
 const suitesOf = (id: string): readonly string[] => namesBehind(id).map((name) => name.split('/')[0]!);
 
-const lacksSuite = ({ cause, suites, extent }: Unit, suite: string): boolean =>
-  ['no-time', 'cut-short', 'no-race'].includes(cause ?? '') ||
-  extent !== undefined ||
-  suites?.includes(suite) === false;
+const lacksSuite = (unit: Unit, suite: string): boolean => lacksCases(unit) || unit.suites?.includes(suite) === false;
 
 /** Whether this suite has run on each path of an endpoint, in every experiment that has it. */
 function hasRun(result: ChaosTestResults, suite: string, endpoint: EndpointResult): boolean {
@@ -77,12 +78,12 @@ export function testedEndpointsOf(result: ChaosTestResults): readonly string[] {
     .map(({ name }) => name);
 }
 
-/** A bounded run gives every path its best cases first, so it has a second count: `2 of 13 endpoints tested, 7 more in part`. */
+/** Endpoints that have had only some of their cases get a second count: `2 of 13 endpoints tested, 7 more in part`. */
 function reachOf(result: ChaosTestResults): string {
   const chosen = chosenIn(result);
   const tested = testedEndpointsOf(result);
   const noun = chosen.length < (result.endpoints?.length ?? 0) ? 'selected endpoint' : 'endpoint';
   const begun = chosen.filter((one) => !tested.includes(one.name) && unitsOf(one).some(hasVerdict));
-  const inPart = isBounded(result) && begun.length > 0 ? `, ${begun.length} more in part` : '';
+  const inPart = begun.length > 0 ? `, ${begun.length} more in part` : '';
   return `${tested.length} of ${counted(chosen.length, noun)} tested${inPart}`;
 }

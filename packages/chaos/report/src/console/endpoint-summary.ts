@@ -7,7 +7,7 @@ import { staleAcceptances } from '../findings/acceptances.ts';
 import { findingsOfRun, ofCaseIn } from '../findings/wording.ts';
 import { earlierCoverageOf } from '../history/tested-paths.ts';
 import { duration } from '../quantities.ts';
-import { capital, readable } from '../story/wording.ts';
+import { capital, firstOf, readable } from '../story/wording.ts';
 import type { EntryOptions } from './entry.ts';
 import { findingLines } from './findings.ts';
 import { paintOf } from './paint.ts';
@@ -42,6 +42,7 @@ export function endpointSummary(result: ChaosTestResults, options: EntryOptions)
     ...wrap(`${line} in ${duration(result.run.durationMs)}`, width).map(paint),
     ...[...new Set(sentences)].flatMap((sentence) => wrap(`${capital(sentence).replace(/\.$/, '')}.`, width)),
     ...untestedLines(result, width),
+    ...partialLines(result, width),
     ...leftOutLines(result, width),
     '',
   ].join('\n');
@@ -72,12 +73,22 @@ const untestedLines = ({ endpoints = [] }: ChaosTestResults, width: number): rea
     ...lines.flatMap((line) => paragraph(line, width)),
   ]);
 
+/** The line "Left out" tells which cases they lack. */
+function partialLines({ endpoints = [] }: ChaosTestResults, width: number): readonly string[] {
+  const names = endpoints.flatMap(({ name, outcome }) => (outcome === 'partial' ? name : []));
+  return names.length === 0 ? [] : hanging('Partial endpoints: ', firstOf(names, MOST_ENDPOINTS), width);
+}
+
 /** The kinds of case that a source never has are no news to its users. */
 function leftOutLines(result: ChaosTestResults, width: number): readonly string[] {
   const parts = partsLeftOut(result).filter(({ lacks }) => lacks === undefined);
   const unseen = detailsOf(result).flatMap(({ tests }) => tests?.withoutRequest ?? []);
   const isOfTests = ({ what }: LeftOut): number => Number(unseen.some((test) => what.includes(test)));
-  const [first, ...others] = parts.sort((one, other) => isOfTests(other) - isOfTests(one));
+  const missing = (result.endpoints ?? []).flatMap((one) => one.missing ?? []);
+  const isMissing = ({ what }: LeftOut): number => Number(missing.includes(what));
+  const [first, ...others] = parts.sort(
+    (one, other) => isMissing(other) - isMissing(one) || isOfTests(other) - isOfTests(one),
+  );
   if (first === undefined) return [];
   if (others.length === 0) return hanging('Left out: ', `${first.what}: ${first.why}`, width);
   const named = [first, ...others].slice(0, MOST_LEFT_OUT).map(({ what }) => what);

@@ -1,5 +1,6 @@
 import { withAttempt } from '../attempts.ts';
-import { partialLineOf } from '../cases/overview.ts';
+import { partialEndpointLines } from '../cases/endpoints.ts';
+import { isInPart, partialLineOf } from '../cases/overview.ts';
 import { detailsOf, failurePointsOf, headlines, resilientBehaviorsOf } from '../details.ts';
 import { withoutControls } from '../markup.ts';
 import { remarksOf } from '../remarks.ts';
@@ -25,7 +26,10 @@ export const csv: ReportFormat = {
         detailsOf(result).map((detail) => [
           detail.id,
           detail.verdict,
-          (detail.isBounded && partialLineOf(result)) || withAttempt(detail, detail.reason),
+          [
+            (isInPart(detail) && partialLineOf(result)) || withAttempt(detail, detail.reason),
+            ...partialEndpointLines(detail.endpoints),
+          ].join('\n'),
           detail.seed,
           detail.durationMs,
           ...headlines.flatMap(({ metric }) => {

@@ -1,7 +1,8 @@
 import type { ChaosTestResults, ExperimentResult } from '@qflow/core';
 import { categoriesOf } from '@qflow/core';
 import { attemptLines } from '../attempts.ts';
-import { partialLineOf } from '../cases/overview.ts';
+import { partialEndpointLines } from '../cases/endpoints.ts';
+import { isInPart, partialLineOf } from '../cases/overview.ts';
 import { escapeMarkup, withoutControls } from '../markup.ts';
 import { remarksOf } from '../remarks.ts';
 import { trailOf } from '../story/trail.ts';
@@ -20,7 +21,7 @@ function document(result: ChaosTestResults): string {
   const suites = categoriesOf(result).filter((category) => category.totalTests > 0);
   const { totalTests, failed, aborted } = result.summary;
   const partial = partialLineOf(result);
-  const partialOf = (detail: ExperimentResult) => (detail.isBounded && detail.verdict === 'pass' ? partial : undefined);
+  const partialOf = (detail: ExperimentResult) => (isInPart(detail) && detail.verdict === 'pass' ? partial : undefined);
 
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
@@ -44,10 +45,10 @@ function testCase(detail: ExperimentResult, partial: string | undefined): string
   return parts.length === 0 ? `${opening}/>` : `${opening}>\n${parts.join('')}    </testcase>`;
 }
 
-/** Attempts, warnings and accepted failures stand in the output of their case, which no reader counts as a failure. */
+/** Attempts, warnings, accepted failures and partial endpoints stand in the output of their case, which no reader counts as a failure. */
 function outputOf(detail: ExperimentResult): string | null {
   const remarks = remarksOf(detail).flatMap(({ kind, text, check }) => [`${kind} ${text}`, ...trailOf(check).requests]);
-  const lines = [...attemptLines(detail), ...remarks];
+  const lines = [...attemptLines(detail), ...remarks, ...partialEndpointLines(detail.endpoints)];
   return lines.length === 0 ? null : `<system-out>${escapeMarkup(withoutControls(lines.join('\n')))}</system-out>`;
 }
 

@@ -12,7 +12,7 @@ import { recommendationsOf } from '../analysis/recommendations.ts';
 import { resilienceScore } from '../analysis/score.ts';
 import { attemptLines, withAttempt } from '../attempts.ts';
 import { caseCounts } from '../cases/coverage.ts';
-import { endpointCounts, endpointsOfRun, endpointWord, isToldByPath } from '../cases/endpoints.ts';
+import { endpointCounts, endpointsOfRun, endpointWord, isToldByPath, whyOf } from '../cases/endpoints.ts';
 import { pictureOf } from '../cases/text.ts';
 import {
   behaviorsSeen,
@@ -141,7 +141,7 @@ const section = (title: string, entries: readonly string[]): readonly string[] =
   entries.length === 0 ? [] : [`## ${title}`, '', ...entries.map((entry) => `- ${entry}`), ''];
 
 const outcomeText = (one: EndpointResult | PathResult): string =>
-  `${endpointWord(one)}${one.why === undefined ? '' : text(`: ${one.why}. ${one.fix ?? ''}`.trimEnd())}`;
+  `${endpointWord(one)}${whyOf(one) === undefined ? '' : text(`: ${whyOf(one)}. ${one.fix ?? ''}`.trimEnd())}`;
 
 const endpointItem = (one: EndpointResult): string =>
   [

@@ -1,4 +1,5 @@
 import { type ChaosTestResults, type FindingWithEvidence, type Frame, findingsOf } from '@qflow/core';
+import { partialEndpointLines } from '../cases/endpoints.ts';
 import { partialLineOf } from '../cases/overview.ts';
 import { fit } from '../console/width.ts';
 import { detailsOf } from '../details.ts';
@@ -24,9 +25,9 @@ function logOf(result: ChaosTestResults) {
   const meanings = new Map(findings.map(({ check, occurrences }) => [check, occurrences[0].check.meaning || check]));
   const rules = [...meanings].map(([id, text]) => ruleOf(id, text));
   const isComplete = detailsOf(result).every(({ verdict }) => verdict !== 'aborted' && verdict !== 'inconclusive');
-  const partial = partialLineOf(result);
-  const notifications = partial && {
-    toolExecutionNotifications: [{ level: 'warning', message: messageOf([partial]) }],
+  const partial = [partialLineOf(result) ?? [], partialEndpointLines(result.endpoints)].flat();
+  const notifications = partial.length > 0 && {
+    toolExecutionNotifications: partial.map((line) => ({ level: 'warning', message: messageOf([line]) })),
   };
   return {
     $schema: 'https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json',

@@ -3,6 +3,7 @@ import {
   counted,
   type ExperimentResult,
   hasVerdict,
+  lacksCases,
   type PathResult,
   type TestedPath,
 } from '@qflow/core';
@@ -15,7 +16,7 @@ import { firstOf } from '../story/wording.ts';
 const MOST_NAMED = 3;
 
 function extentOf(path: PathResult): TestedPath['extent'] {
-  if (hasVerdict(path)) return path.extent ?? 'all';
+  if (hasVerdict(path)) return path.extent ?? (lacksCases(path) ? 'some' : 'all');
   if (path.cause === 'no-case' || path.cause === 'no-race') return path.extent ?? 'all';
   return path.outcome === 'skipped' && path.cases > 0 ? 'some' : 'none';
 }

@@ -1,14 +1,20 @@
 import type { ChaosTestResults, EndpointResult, PathResult } from '@qflow/core';
-import { endpointCounts, endpointsOfRun, endpointWord, isToldByPath } from '../../cases/endpoints.ts';
+import { endpointCounts, endpointsOfRun, endpointWord, isToldByPath, whyOf } from '../../cases/endpoints.ts';
 import { earlierCoverageOf } from '../../history/tested-paths.ts';
 import { type Markup, markup } from '../../markup.ts';
 
-const tones = { passed: 'pass', failed: 'fail', untested: 'inconclusive', skipped: 'untested' } as const;
+const tones = {
+  passed: 'pass',
+  partial: 'inconclusive',
+  failed: 'fail',
+  untested: 'inconclusive',
+  skipped: 'untested',
+} as const;
 /** The others are one click away. */
 const MOST_SHOWN = 15;
 
-const cause = ({ why = '', fix = '' }: Pick<EndpointResult, 'why' | 'fix'>): Markup =>
-  markup`<td>${why}<div class="quiet">${fix}</div></td>`;
+const cause = (one: Pick<EndpointResult, 'why' | 'fix' | 'missing'>): Markup =>
+  markup`<td>${whyOf(one) ?? ''}<div class="quiet">${one.fix ?? ''}</div></td>`;
 
 const outcome = (one: EndpointResult | PathResult): Markup =>
   markup`<td><span class="verdict ${one.isKnown ? 'untested' : tones[one.outcome]}">${endpointWord(one)}</span></td><td>${one.requests}</td><td>${one.cases}</td>`;
@@ -26,7 +32,7 @@ ${only === undefined ? paths.map((path) => pathRow(path, hasCauses)) : ''}`;
 }
 
 function table(rows: readonly EndpointResult[]): Markup {
-  const hasCauses = rows.flatMap((one) => [one, ...(one.paths ?? [])]).some(({ why }) => why !== undefined);
+  const hasCauses = rows.flatMap((one) => [one, ...(one.paths ?? [])]).some((one) => whyOf(one) !== undefined);
   return markup`<div class="scrolls"><table class="coverage"><tr><th>endpoint</th><th>outcome</th><th>requests</th><th>cases</th>${hasCauses ? markup`<th>cause and fix</th>` : ''}</tr>
 ${rows.map((one) => row(one, hasCauses))}</table></div>`;
 }
