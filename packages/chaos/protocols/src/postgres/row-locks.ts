@@ -53,7 +53,7 @@ export interface RowLocks {
 /** All three are quoted by the server. `id` is the expression of the key of the row `r`. */
 type Table = Readonly<Record<'relation' | 'id' | 'writable', string>>;
 
-/** Resolves with undefined where no table of this name has a row with this primary key. */
+/** Resolves with undefined where no table of this name has a row with this key. */
 export async function openRowLocks(
   url: URL,
   database: string | undefined,
@@ -105,8 +105,9 @@ export async function openRowLocks(
 /** Several schemas may have a table of this name. */
 async function findTable(client: Client, name: string, key: string): Promise<Table | undefined> {
   for (const { relation, primaryKey, writable } of (await client.query(TABLES, [name])).rows) {
-    if (primaryKey === null || writable === null) continue;
-    const id = `row(${primaryKey})::text`;
+    if (writable === null) continue;
+    // As in the mirror, a row without a primary key is known by its place, until it changes.
+    const id = `row(${primaryKey ?? 'r.ctid'})::text`;
     const { rowCount } = await client.query(`select from ${relation} r where ${id} = $1`, [key]);
     if (rowCount === 1) return { relation, id, writable };
   }
