@@ -42,10 +42,10 @@ describe.each([
     expect(sourcesOf(ended)).toEqual(ifBug([expect.stringContaining('cache.delete("names")')]));
   });
 
-  test('a lock in memory meets a second process, and one in a cache of the tests is left out', async () => {
+  test('a lock in memory meets a second process, and one in a cache of the tests leaves its endpoint partial', async () => {
     const ended = await (await club('locks', BUG)).run('races');
 
-    const endpoints = { ...all('locks', 'in_memory', outcome), ...all('locks', 'in_cache', 'passed') };
+    const endpoints = { ...all('locks', 'in_memory', outcome), ...all('locks', 'in_cache', 'partial') };
     expect(ended, ended.said).toMatchObject({ status, endpoints });
     expect(ended.failures.map(({ excuse }) => excuse)).toEqual(ifBug([expect.stringContaining('needs two processes')]));
     expect(ended.leftOut).toContain('races of POST /locks/in_cache in two processes');

@@ -18,9 +18,9 @@ export interface Attempt {
     readonly found: readonly (number | undefined)[];
     readonly sound: readonly { name: string; isSerial: boolean; statuses: readonly (number | undefined)[] }[];
   };
-  /** Its fault met nothing, and the result says why. */
+  /** Its fault met nothing. Its kind has told `CaseLog.miss` why. */
   readonly isSkipped?: boolean;
-  /** It does not fit its call after all, and the result says why. It then counts as no case. */
+  /** It could not be set up, and counts as no case. Its kind has told the log whether it does not apply, or is missed. */
   readonly isLeftOut?: true;
   /** Where it has run earlier, together with others. */
   readonly durationMs?: number;

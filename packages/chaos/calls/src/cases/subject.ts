@@ -1,4 +1,4 @@
-import type { TracedCall } from '@qflow/core';
+import type { LeftOut, TracedCall } from '@qflow/core';
 import type { AddedIndex } from '@qflow/protocols/readers';
 import type { Noise } from '../instruments/effects/noise.ts';
 import { type Entry, type Origin, pathOf, type Read, type Reply, type Scenario } from '../instruments/harness/entry.ts';
@@ -12,10 +12,13 @@ export interface Subject {
   /** That of its entry, or that of another state. */
   readonly name: string;
   readonly scenario: Scenario;
-  /** Another subject has the own cases of its path. */
-  readonly hasOnlyPairs?: boolean;
-  /** It gets only its best race and its best fault now, since time is short. */
-  readonly hasOnlyBest?: boolean;
+  /**
+   * Absent where it gets all its cases. `pairs`: another subject has the own cases of its path. `best`: it gets only its best race and
+   * its best fault now, since time is short.
+   */
+  readonly share?: 'pairs' | 'best';
+  /** The cases that its source has planned, and cannot give it. */
+  readonly missed?: readonly LeftOut[];
   /** Every distinct read of a recording. */
   readonly allReads?: readonly Read[];
   /** Absent where the source has too few requests to recognize any. */

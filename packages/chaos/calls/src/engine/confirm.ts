@@ -13,7 +13,7 @@ import type { Verifier } from '../kinds/attempts/verifier.ts';
 
 export type Timed = Attempt & { readonly time: number; readonly durationMs: number };
 
-type Given = Pick<Instruments, 'run' | 'waits' | 'sandbox'> & { readonly sampler: Pick<Sampler, 'masks'> };
+type Given = Pick<Instruments, 'run' | 'waits' | 'sandbox'> & { readonly sampler: Pick<Sampler, 'watch'> };
 type Opened = Case & Pick<Occurrence, 'point'> & { readonly isOptional?: boolean };
 
 /** Null: no try has met its call. An optional case gets one further try. */
@@ -58,23 +58,22 @@ export async function confirmed(context: Given, one: Opened, first: Timed): Prom
   const counted = await repeated(context, one, first);
   if (!counted?.violations.some((violation) => violation.mismatch !== undefined && isFailure(violation)))
     return counted;
-  const { version } = context.sampler.masks;
+  const hasLearnt = context.sampler.watch();
   await one.recheck?.();
-  if (context.sampler.masks.version === version) return counted;
+  if (!hasLearnt()) return counted;
   const again = await reached(context, one);
   return again === null || again.violations.length === 0 ? again : repeated(context, one, again);
 }
 
 /** A new cause counts if two of up to three attempts have it. A failure that neither repeats nor is explained by new masks is a warning. */
 async function repeated(context: Given, one: Opened, first: Timed): Promise<Timed | null> {
-  const { masks } = context.sampler;
   const { clock } = context.run.cluster;
-  const { version } = masks;
+  const hasLearnt = context.sampler.watch();
   const hasMismatch = first.violations.some(({ mismatch }) => mismatch !== undefined);
   if (hasMismatch || first.violations.some(isFailure)) await one.relearn?.(hasMismatch);
   const sinceMs = (clock.nowNs() - first.time) / 1e6 - first.durationMs;
   if (sinceMs < logDelayMsOf(context)) await context.waits.sleep('log', logDelayMsOf(context) - sinceMs);
-  const isExplained = ({ mismatch }: Violation): boolean => mismatch !== undefined && masks.version > version;
+  const isExplained = ({ mismatch }: Violation): boolean => mismatch !== undefined && hasLearnt();
   const idsIn = (attempt: Timed) =>
     attempt.violations
       .map((violation) => occurrenceOf(one, attempt, violation))

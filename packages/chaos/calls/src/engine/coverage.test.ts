@@ -1,4 +1,4 @@
-import { type CaseResult, type EndpointResult, KnownTraffic } from '@qflow/core';
+import { type CaseResult, type EndpointResult, KnownTraffic, whyUntested } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { Coverage } from './coverage.ts';
 
@@ -87,4 +87,36 @@ test('a partner that is not selected gets no verdict from its pairs, but is unte
   });
 
   expect(causes).toEqual(['skipped: not-selected', 'untested: not-reached', 'untested: not-reached']);
+});
+
+test('a path that lacks a case is partial, and so is its endpoint beside a path that has passed', () => {
+  const { coverage, shown } = planned();
+  for (const id of ['whole', 'short']) {
+    const path = { id, effect: '', request: '', requests: 1 };
+    coverage.plan(id, { endpoint: { name: 'c', requests: 2 }, path }, 'cut-short');
+    coverage.count(id, { outcome: 'held' } as CaseResult, [id]);
+    coverage.end(id, 'passed');
+  }
+  expect(shown.c!.outcome).toBe('passed');
+
+  coverage.limit('short', 'best');
+  expect(shown.c).toMatchObject({ outcome: 'partial', paths: [{ outcome: 'passed' }, { outcome: 'partial' }] });
+
+  coverage.limit('short', undefined);
+  coverage.markMissing('short', 'its deadlocks');
+  expect(shown.c).toMatchObject({ outcome: 'partial', missing: ['its deadlocks'] });
+});
+
+test.each([
+  ['a failure', 'failed', (coverage: Coverage) => coverage.count('a', { outcome: 'failed' } as CaseResult, ['a'])],
+  ['another obstacle', 'untested', (coverage: Coverage) => coverage.end('a', { cause: 'no-call' })],
+  ['a new try', 'untested', (one: Coverage) => one.plan('a', { endpoint: { name: 'a', requests: 1 } }, 'cut-short')],
+])('an internal error outlasts %s, before and after it', (_, outcome, happen) => {
+  const { coverage, shown } = planned();
+  happen(coverage);
+  coverage.end('a', { cause: 'internal-error', message: 'internal error' });
+  happen(coverage);
+
+  expect(shown.a).toMatchObject({ outcome, cause: 'internal-error' });
+  expect(whyUntested([shown.a!])).toBe('a is untested after an internal error');
 });

@@ -43,10 +43,12 @@ interface Row {
   verdict: Pick<EndpointResult, 'outcome' | 'cause' | 'why' | 'fix'>;
   cases: number;
   extent?: PathResult['extent'];
+  /** The cases that were due, and have not run. */
+  readonly missing: Set<string>;
   readonly partners: Map<string, NonNullable<PathResult['partners']>[number]>;
 }
 
-/** The outcome of each path, by its title. Each change goes into the history at once, and a failure stays one. */
+/** The outcome of each path, by its title. Each change goes into the history at once, and a failure or a defect of the tool stays. */
 export class Coverage {
   readonly #log: Pick<CaseLog, 'record'>;
   readonly #rows = new Map<string, Row>();
@@ -54,6 +56,8 @@ export class Coverage {
   readonly #used = new Set<string>();
   readonly #failed = new Set<string>();
   readonly #unraced = new Set<string>();
+  /** The first internal error of each path. No failure, no other obstacle and no later try hides it. */
+  readonly #defects = new Map<string, UntestedReason>();
   /** The tests of the requests in the cases of each path. */
   readonly #tests = new Map<string, ReadonlySet<string>>();
   readonly #options: Options;
@@ -76,6 +80,10 @@ export class Coverage {
     return this.#rows.get(title)?.verdict.outcome;
   }
 
+  get hasDefect(): boolean {
+    return this.#defects.size > 0;
+  }
+
   mayRace(title: string): boolean {
     return this.outcomeOf(title) !== 'untested';
   }
@@ -95,7 +103,8 @@ export class Coverage {
   plan(title: string, planned: Planned, cause: 'skip' | 'not-selected' | 'no-time' | 'cut-short'): void {
     const { cases = 0, partners = new Map() } = this.#rows.get(title) ?? {};
     const isSelected = cause !== 'not-selected';
-    this.#rows.set(title, { title, planned, isSelected, verdict: { outcome: 'skipped', cause }, cases, partners });
+    const verdict = { outcome: 'skipped', cause } as const;
+    this.#rows.set(title, { title, planned, isSelected, verdict, cases, partners, missing: new Set() });
     this.#unraced.delete(title);
     this.#record(planned);
   }
@@ -107,13 +116,20 @@ export class Coverage {
 
   /** Removes a path that a later replay of its only request has not taken. Its endpoint gets another row. */
   drop(title: string): void {
-    this.#rows.delete(title);
+    if (!this.#defects.has(title)) this.#rows.delete(title);
   }
 
   /** @param extent undefined where all cases of this path have run */
   limit(title: string, extent: PathResult['extent']): void {
     const row = this.#rowOf(title);
     row.extent = extent;
+    this.#record(row.planned);
+  }
+
+  /** Cases that this path calls for do not run, so it is at best partial. */
+  markMissing(title: string, what: string): void {
+    const row = this.#rowOf(title);
+    row.missing.add(what);
     this.#record(row.planned);
   }
 
@@ -156,6 +172,7 @@ export class Coverage {
     const end = given === 'passed' && this.#failed.has(title) ? 'failed' : given;
     const row = this.#rowOf(title);
     const { outcome } = row.verdict;
+    if (typeof end !== 'string' && !mayStayUntested(end) && !this.#defects.has(title)) this.#defects.set(title, end);
     // A few pairs give a partner no verdict: its other findings would count as fixed. A pair that could not run must still show.
     const mayEnd = row.isSelected || typeof end !== 'string';
     const isSettled = outcome === 'failed' || (outcome === 'untested' && end !== 'failed');
@@ -190,19 +207,26 @@ export class Coverage {
 
   #shown(row: Row) {
     const { endpoint, path } = row.planned;
-    const shown = { cases: row.cases, ...this.#shownVerdict(row) };
+    const missing = row.missing.size > 0 && { missing: [...row.missing] };
+    const shown = { cases: row.cases, ...this.#shownVerdict(row), ...missing };
     const isKnown = shown.outcome === 'untested' && this.#options.known?.excuses({ ...endpoint, ...path, ...shown });
     return { ...shown, ...(isKnown && { isKnown: true as const }) };
   }
 
-  #shownVerdict({ title, planned, verdict }: Row): Row['verdict'] {
+  #shownVerdict({ title, planned, verdict, extent, missing }: Row): Row['verdict'] {
     const { isBounded, isOfOneCase } = this.#options;
     const withoutRace = { outcome: isBounded ? 'skipped' : 'untested', cause: 'no-race' } as const;
-    if (verdict.outcome === 'untested' && planned.isGuessed && mayStayUntested(verdict))
-      return { ...withoutRace, ...asGuess(verdict) };
+    const defect = this.#defects.get(title);
+    if (defect !== undefined)
+      return {
+        outcome: verdict.outcome === 'failed' ? 'failed' : 'untested',
+        cause: defect.cause,
+        ...this.#explain(defect),
+      };
+    if (verdict.outcome === 'untested' && planned.isGuessed) return { ...withoutRace, ...asGuess(verdict) };
     if (verdict.outcome !== 'passed') return verdict;
     if (this.#unraced.has(title)) return { ...withoutRace, ...this.#explain({ cause: 'no-race' }) };
-    if (this.#used.has(title)) return verdict;
+    if (this.#used.has(title)) return extent !== undefined || missing.size > 0 ? { outcome: 'partial' } : verdict;
     return isOfOneCase ? WITHOUT_THAT_CASE : WITHOUT_CASE;
   }
 }

@@ -11,6 +11,7 @@ import type { Session } from '../testing/simulated-session.ts';
 import { Coverage } from './coverage.ts';
 import { Deadline } from './deadline.ts';
 import { runSource } from './engine.ts';
+import * as profiles from './profile.ts';
 import type { Source } from './source.ts';
 
 type Task = (db: Session, id: number, pool: { free: number }) => Promise<unknown>;
@@ -143,6 +144,19 @@ describe('a source without HTTP, whose entries last for their turn', () => {
     expect(leftOut[0]!.why).toBe(`each case needs a process that may be killed, and ${IN_PROCESS}`);
   });
 
+  test('is partial for each entry whose requests wait for a lock in memory', async () => {
+    let turn: Promise<unknown> = Promise.resolve();
+    const locked: Task = (...given) => (turn = turn.catch(() => undefined).then(() => racy(...given)));
+
+    const { outcomes, leftOut } = await runTasks({ locked, sound, again: locked });
+
+    expect(outcomes).toEqual({ locked: 'partial', sound: 'passed', again: 'partial' });
+    expect(leftOut.filter(({ entries }) => entries)).toMatchObject([
+      { what: 'races of locked in two processes', entries: ['locked'] },
+      { what: 'races of again in two processes', entries: ['again'] },
+    ]);
+  });
+
   test('goes on after an entry that cannot be tested', async () => {
     const { outcomes } = await runTasks({ broken: () => Promise.reject(), sound });
 
@@ -161,13 +175,37 @@ describe('a kind that runs after the last recorded entry', () => {
     expect(recorded.findings.at(-1)).toMatchObject({ check: 'serves-again', id: usual.findings.at(-1)!.id });
   });
 
-  test('leaves the verdict alone where it misses its call', async () => {
+  test('leaves its entry partial where it misses its call', async () => {
     const missing = vi.spyOn(series, 'caseOf').mockReturnValue({ attempt: async () => null });
     onTestFinished(() => missing.mockRestore());
     const [usual, recorded] = [await runTasks({ sound }, asUsual), await runTasks({ sound }, asRecorded)];
 
-    expect([usual.outcomes.sound, recorded.outcomes.sound]).toEqual(['not-reached', 'passed']);
-    expect(recorded.leftOut.map(({ what }) => what)).toContainEqual(expect.stringContaining('21 errors'));
+    expect([usual.outcomes.sound, recorded.outcomes.sound]).toEqual(['not-reached', 'partial']);
+    expect(recorded.leftOut).toContainEqual(
+      expect.objectContaining({ what: expect.stringContaining('21 errors'), entries: ['sound'] }),
+    );
+  });
+
+  test('leaves its entry partial under --quick, which skips it', async () => {
+    const { outcomes, leftOut } = await runTasks({ sound }, asRecorded, { selection: 'quick' });
+
+    expect(outcomes.sound).toBe('partial');
+    expect(leftOut).toContainEqual({ what: series.noun, why: '--quick has no time for them', entries: ['sound'] });
+  });
+
+  test('keeps a defect of the tool in the replay before its cases', async () => {
+    let isBroken = false;
+    const planned = vi.spyOn(series, 'plan').mockImplementation(() => {
+      isBroken = true;
+      return [{ call: 'any', fault: 'any', rank: 0 }] as never;
+    });
+    const { verifyReplay } = profiles;
+    const replayed = vi
+      .spyOn(profiles, 'verifyReplay')
+      .mockImplementation((context) => (isBroken ? Promise.reject(new TypeError('slip')) : verifyReplay(context)));
+    onTestFinished(() => void [planned.mockRestore(), replayed.mockRestore()]);
+
+    expect((await runTasks({ sound }, asRecorded)).outcomes.sound).toBe('internal-error');
   });
 
   test('gives no pass after a defect of the tool', async () => {
@@ -209,6 +247,10 @@ describe('under a baseline file', () => {
 test('a deadline ends an entry between its cases, and that entry gets no verdict', async () => {
   const { outcomes, leftOut } = await runTasks({ sound, torn }, {}, { forMs: 1 });
 
-  expect(outcomes).toEqual({ sound: 'passed', torn: 'no-time' });
-  expect(leftOut).toContainEqual({ what: expect.stringMatching(/cases .* of torn$/), why: 'the time was over' });
+  expect(outcomes).toEqual({ sound: 'partial', torn: 'no-time' });
+  expect(leftOut).toContainEqual({
+    what: expect.stringMatching(/cases .* of torn$/),
+    why: 'the time was over',
+    entries: ['torn'],
+  });
 });

@@ -1,27 +1,20 @@
 import { caseEvents, hasVerdict, mayStayUntested } from '@qflow/core';
 import { type Subject, titleOf } from '../cases/subject.ts';
-import { NO_TIME } from '../instruments/harness/case-log.ts';
-import { NotServed, pathOf } from '../instruments/harness/entry.ts';
 import type { Instruments } from '../instruments/harness/instruments.ts';
-import { Unanswered } from '../instruments/harness/outside-calls.ts';
-import { callsOf, entryIn } from '../instruments/harness/sampler.ts';
+import { entryIn } from '../instruments/harness/reference.ts';
 import { brief } from '../instruments/trace/call.ts';
 import { findLateWrites, type Tried } from '../instruments/visibility/late-writes.ts';
+import { listMasks } from '../instruments/visibility/masked.ts';
 import { listenForSlowTimers, listStrays, SLOW_TIMER_ADVICE } from '../instruments/visibility/slow-timers.ts';
 import { UNSEEN_EVENT } from '../instruments/visibility/unseen.ts';
-import type { Context } from '../kinds/attempts/context.ts';
-import { callFaults } from '../kinds/call-faults.ts';
-import { kinds } from '../kinds/catalogue.ts';
-import { kindsOfCommands } from '../kinds/commands.ts';
-import { type Candidate, casesOf, type Kind, outlineOf, type Suite } from '../kinds/kind.ts';
-import { orderedLocks } from '../kinds/ordered-locks.ts';
-import { pairRaces } from '../kinds/pair-races.ts';
-import { redeliveries } from '../kinds/redeliveries.ts';
-import { explain, type UntestedReason, untestedReasonOf } from '../plan/model/untested.ts';
-import { Planner } from '../plan/planner.ts';
-import { profile, untested, verifyReplay } from './profile.ts';
+import type { Suite } from '../kinds/kind.ts';
+import { explain } from '../plan/model/untested.ts';
+import { LatePhases } from './late-phases.ts';
+import { obstacleOf } from './obstacles.ts';
+import { logAbout, untested, verifyReplay } from './profile.ts';
 import { CaseRunner, type Selected } from './run-cases.ts';
 import type { Source } from './source.ts';
+import { type SubjectCases, SubjectPlanner } from './subject-planner.ts';
 
 /**
  * Runs the cases of these suites for each entry of a source. Tests, traffic, written operations and commands all use this one loop.
@@ -32,28 +25,19 @@ import type { Source } from './source.ts';
  * 3. The planner selects among them, by quotas, `--case` and `--all-cases`.
  * 4. `CaseRunner` runs each case, confirms a new violation by repeating it, and finds its source line.
  *
- * Cases that kill a process or need a new deployment could spoil other entries, so `#finish` runs them after the last one.
+ * Cases that kill a process or need a new deployment could spoil other entries, so they run in later phases, which `phases.ts` lists.
  */
 export const runSource = (instruments: Instruments, source: Source, suites: readonly Suite[]): Promise<void> =>
   new Engine(instruments, source, suites).run();
 
-interface SubjectCases {
-  readonly context: Context;
-  readonly cases: readonly Selected[];
-  /** They wait for the last entry. */
-  readonly kills: readonly Selected[];
-}
-
 type Tested = SubjectCases & Tried;
-
-const NOT_REPLAYED =
-  'it does not replay any more, as where a restart has ended a login in memory; "restarts: false" cuts the connections instead';
 
 class Engine {
   readonly #instruments: Instruments;
   readonly #source: Source;
-  readonly #planner: Planner;
+  readonly #planner: SubjectPlanner;
   readonly #runner: CaseRunner;
+  readonly #late: LatePhases;
   readonly #suites: readonly Suite[];
   #hasListenedAgain = false;
 
@@ -61,23 +45,9 @@ class Engine {
     this.#instruments = instruments;
     this.#source = source;
     this.#runner = new CaseRunner(instruments, source);
-    this.#planner = new Planner(source, instruments.run.selection, instruments.log, this.#runner.ledger.quotas);
+    this.#planner = new SubjectPlanner(instruments, source, suites, this.#runner.ledger);
+    this.#late = new LatePhases(instruments, source, this.#planner, this.#runner);
     this.#suites = suites;
-  }
-
-  /** The abilities of a paused test depend on its process. */
-  get #kinds(): readonly Kind[] {
-    return this.#planner.kindsOf(kinds, this.#suites);
-  }
-
-  #kindsFor({ scenario, hasOnlyPairs, hasOnlyBest }: Subject): readonly Kind[] {
-    const [entry] = scenario.entries;
-    if (entry.kind === 'command') return this.#planner.kindsOf(kindsOfCommands, this.#suites);
-    const isGuessed = entry.kind === 'call' && entry.guessedAs !== undefined;
-    return this.#kinds
-      .filter((one) => !isGuessed || one === pairRaces || one === orderedLocks)
-      .filter((one) => !hasOnlyPairs || one === pairRaces || one === redeliveries || one === orderedLocks)
-      .filter((one) => !hasOnlyBest || one === pairRaces || one === callFaults);
   }
 
   async run(): Promise<void> {
@@ -98,20 +68,20 @@ class Engine {
   async #test(subject: Subject): Promise<Tested> {
     const { recorder, log } = this.#instruments;
     const fromMs = recorder.nowMs;
-    const first = await this.#runner.measured('plan', () => this.#plan(subject));
+    const first = await this.#runner.measured('plan', () => this.#planner.plan(subject));
     const { context, cases, kills } = (await this.#planForSlowTimer(first)) ?? first;
     const isInTime = await this.#runner.run(context, this.#dueAmong(cases, subject));
     // Until they have run, none of their findings counts as fixed.
     for (const { result } of kills) log.record(caseEvents.case, result);
     await verifyReplay(context);
-    if (!subject.hasOnlyPairs) this.#conclude(subject, cases, isInTime);
+    if (subject.share !== 'pairs') this.#conclude(subject, cases, isInTime);
     return { context, cases, kills, fromMs, plain: context.plain, toMs: recorder.nowMs };
   }
 
   /** The best cases may have run in an earlier pass. */
-  #dueAmong(cases: readonly Selected[], { hasOnlyBest }: Subject): readonly Selected[] {
+  #dueAmong(cases: readonly Selected[], { share }: Subject): readonly Selected[] {
     const { bestCases } = this.#runner.ledger;
-    return cases.filter(({ spec, result }) => (hasOnlyBest ? spec.isBest : !bestCases.has(result.id)));
+    return cases.filter(({ spec, result }) => (share === 'best' ? spec.isBest : !bestCases.has(result.id)));
   }
 
   #conclude(subject: Subject, cases: readonly Selected[], isInTime: boolean): void {
@@ -122,7 +92,7 @@ class Engine {
     const wantsRace = selection !== 'none' && typeof selection !== 'object' && this.#suites.includes('races');
     const hasRace = cases.some(({ spec }) => spec.isOwnRace);
     if (wantsRace && !hasRace) coverage.markUnraced(title);
-    if (subject.hasOnlyBest) coverage.limit(title, 'best');
+    if (subject.share === 'best') coverage.limit(title, 'best');
     else coverage.limit(title, isInTime ? undefined : 'some');
     const hasHadBest = coverage.outcomeOf(title) === 'passed';
     if (isInTime || hasHadBest || !coverage.results.some(hasVerdict)) coverage.end(title, 'passed');
@@ -135,88 +105,8 @@ class Engine {
     await this.#findLateWrites(tested);
     const plans: SubjectCases[] = [];
     for (const one of tested) plans.push(await this.#runForSlowTimer(one));
-    const open = new Set(plans);
-    if (!this.#isOver && plans.some(({ kills }) => kills.length > 0)) {
-      if (!this.#source.deadline?.isOver) await this.#instruments.processes.restartAll();
-      await this.#runLate('the kills', open, async ({ kills }) => kills);
-    }
-    for (const kind of this.#kinds.filter((one) => this.#phaseOf(one) === 'last')) {
-      const { supervisor } = this.#instruments.run;
-      const isOptional = this.#isOptional(kind);
-      const work = () => this.#runLate(kind.noun, open, ({ context }) => this.#planLast(kind, context), isOptional);
-      await (isOptional && supervisor ? supervisor.excusingRestarts(work) : work());
-    }
-    for (const { context } of plans) context.sampler.listMasks();
-  }
-
-  #phaseOf(kind: Kind): 'first' | 'kills' | 'last' {
-    if (kind.breaks === 'deployment' || kind.runsLast) return 'last';
-    if (kind.breaks === undefined || this.#source.entriesLastFor !== 'restart') return 'first';
-    if (kind.breaks === 'connections') return 'last';
-    return this.#instruments.application.requests.restarts === false ? 'first' : 'kills';
-  }
-
-  /** Whether an obstacle only leaves its cases out. Recorded logins may not outlast the restarts and the cuts of the last phase. */
-  #isOptional(kind: Kind): boolean {
-    return kind.runsLast === true || (this.#phaseOf(kind) === 'last' && this.#source.entriesLastFor === 'restart');
-  }
-
-  get #isOver(): boolean {
-    const { selection } = this.#instruments.run;
-    return (
-      selection === 'none' || this.#runner.hasRunOnlyCase || (selection === 'quick' && this.#source.budget.isBrief)
-    );
-  }
-
-  async #plan(subject: Subject): Promise<SubjectCases> {
-    const contexts: Context[] = [];
-    const all = [];
-    for await (const context of profile(this.#instruments, this.#source, subject)) {
-      contexts.push(context);
-      for (const kind of this.#kindsFor(subject)) {
-        if (this.#hasOnlyCaseAmong(all, subject)) break;
-        if (this.#phaseOf(kind) !== 'last' && (context.subject === subject || kind.dependsOnState))
-          all.push(...(await this.#candidatesOf(kind, context)));
-      }
-    }
-    const selected = this.#select(all, subject);
-    const inPhase = (wanted: 'first' | 'kills') => selected.filter(({ phase }) => phase === wanted);
-    return { context: contexts[0]!, cases: inPhase('first'), kills: inPhase('kills') };
-  }
-
-  /** Later kinds then need not learn anything. */
-  #hasOnlyCaseAmong(all: readonly Candidate[], subject: Subject): boolean {
-    return typeof this.#instruments.run.selection === 'object' && this.#select(all, subject).length > 0;
-  }
-
-  async #planLast(kind: Kind, context: Context): Promise<readonly Selected[]> {
-    const { coverage } = this.#source;
-    const name = titleOf(context.subject);
-    if (coverage?.outcomeOf(name) === 'untested' || !this.#kindsFor(context.subject).includes(kind)) return [];
-    try {
-      return this.#select(await this.#candidatesOf(kind, context), context.subject);
-    } catch (thrown) {
-      if (!(thrown instanceof NotServed)) throw thrown;
-      context.log.leaveOut(`${kind.noun} of ${name}`, thrown.message);
-      return [];
-    }
-  }
-
-  #select<One extends Candidate>(all: readonly One[], subject: Subject) {
-    const [entry] = subject.scenario.entries;
-    const path = pathOf(entry);
-    return this.#planner.select(all, this.#source.coverage && titleOf(subject)).map((one) => ({
-      ...one,
-      subject,
-      result: { ...one.result, ...(path && { endpoint: entry.name, path: path.id }) },
-    }));
-  }
-
-  async #candidatesOf(kind: Kind, context: Context) {
-    const { application, subject, plain } = context;
-    const outline = outlineOf(application, entryIn(plain).name, callsOf(plain), subject.name);
-    const marks = { phase: this.#phaseOf(kind), isOptional: this.#isOptional(kind) };
-    return (await casesOf(kind, context, outline)).map((one) => ({ ...marks, ...one }));
+    await this.#late.run(plans);
+    for (const { context } of plans) listMasks(context);
   }
 
   /** A timer that is found only now may give the entry a job, so all is learnt anew. */
@@ -227,7 +117,7 @@ class Engine {
     this.#hasListenedAgain = await listenForSlowTimers(context, plain);
     if (recorder.timers.length <= length) return undefined;
     requester.forgetProfiles();
-    return this.#plan(subject);
+    return this.#planner.plan(subject);
   }
 
   async #runForSlowTimer(done: SubjectCases): Promise<SubjectCases> {
@@ -262,72 +152,17 @@ class Engine {
       );
   }
 
-  /** @param open loses each entry that can have no further case @param isOptional no obstacle changes a verdict */
-  async #runLate(
-    noun: string,
-    open: Set<SubjectCases>,
-    casesFor: (plan: SubjectCases) => Promise<readonly Selected[]>,
-    isOptional = false,
-  ) {
-    const { coverage, deadline } = this.#source;
-    const { run, log } = this.#instruments;
-    const all = [...open];
-    const leaveOut = (whose: string, why: string, plans: readonly SubjectCases[]) =>
-      log.leaveOut(`${noun} of ${whose}, and the kinds of case after them`, why, {
-        entries: plans.map(({ context }) => context.subject.name),
-      });
-    for (const [place, plan] of all.entries()) {
-      const { context } = plan;
-      const name = titleOf(plan.context.subject);
-      if (this.#isOver) return;
-      const whyNone = deadline?.isOver ? NO_TIME : run.supervisor?.excusedRestart()?.message;
-      if (whyNone !== undefined) {
-        open.clear();
-        return leaveOut(`${all.length - place} endpoints`, whyNone, all.slice(place));
-      }
-      const { length: exits } = run.exits();
-      // An obstacle must not hide a defect of the tool, or a process that has exited and does not start again.
-      const mayLeaveOut = (): boolean =>
-        isOptional && (run.exits().length === exits || !run.supervisor?.excusedRestart());
-      const untestedReason = await this.#whyNotRepeatable(async () => {
-        const cases = await this.#runner.measured('plan', () => casesFor(plan));
-        if (cases.length === 0) return;
-        if (coverage) run.onCase(`${noun} of ${name}`, place + 1, all.length);
-        if (await this.#whyNotRepeatable(() => verifyReplay(context))) {
-          open.delete(plan);
-          return leaveOut(name, NOT_REPLAYED, [plan]);
-        }
-        await this.#runner.run(context, cases);
-        if (!context.subject.hasOnlyPairs) coverage?.end(name, 'passed');
-      }).catch((thrown) => {
-        // Without a verdict for each entry, an obstacle would end the whole experiment.
-        if (!mayLeaveOut() || !(thrown instanceof NotServed || thrown instanceof Unanswered)) throw thrown;
-        return void log.leaveOut(`${noun} of ${name}`, thrown.message, { entries: [context.subject.name] });
-      });
-      if (untestedReason === undefined) continue;
-      open.delete(plan);
-      if (mayLeaveOut() && mayStayUntested(untestedReason)) leaveOut(name, explain(untestedReason).why, [plan]);
-      else coverage!.end(name, untestedReason);
-    }
-  }
-
-  async #guarded(subject: Subject, work: () => Promise<void>): Promise<void> {
-    const untestedReason = await this.#whyNotRepeatable(work);
-    if (untestedReason === undefined) return;
-    if (subject.hasOnlyPairs && mayStayUntested(untestedReason))
-      this.#instruments.log.leaveOut(`further pairs of ${titleOf(subject)}`, explain(untestedReason).why);
-    else this.#source.coverage!.end(titleOf(subject), untestedReason);
-  }
-
   /** With a verdict for each entry, one that cannot be tested does not end the others. */
-  async #whyNotRepeatable(work: () => Promise<void>): Promise<UntestedReason | undefined> {
-    try {
-      return void (await work());
-    } catch (thrown) {
-      if (this.#source.coverage === undefined) throw thrown;
-      this.#instruments.run.signal.throwIfAborted();
-      await this.#instruments.recorder.tap.release('deliver');
-      return untestedReasonOf(thrown);
-    }
+  async #guarded(subject: Subject, work: () => Promise<void>): Promise<void> {
+    const { coverage } = this.#source;
+    const untestedReason = await obstacleOf(this.#instruments, this.#source, work);
+    if (untestedReason === undefined) return;
+    const title = titleOf(subject);
+    if (subject.share === 'pairs' && mayStayUntested(untestedReason))
+      logAbout(this.#instruments.log, coverage, [subject]).miss(
+        `further pairs of ${title}`,
+        explain(untestedReason).why,
+      );
+    else coverage!.end(title, untestedReason);
   }
 }

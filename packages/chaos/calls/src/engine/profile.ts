@@ -1,4 +1,5 @@
-import type { Subject } from '../cases/subject.ts';
+import { type Subject, titleOf } from '../cases/subject.ts';
+import type { CaseLog } from '../instruments/harness/case-log.ts';
 import { NotServed } from '../instruments/harness/entry.ts';
 import type { Instruments } from '../instruments/harness/instruments.ts';
 import { callsOf, type Reference, Sampler } from '../instruments/harness/sampler.ts';
@@ -9,6 +10,7 @@ import type { Unseen } from '../instruments/visibility/unseen.ts';
 import type { Context } from '../kinds/attempts/context.ts';
 import { Verifier } from '../kinds/attempts/verifier.ts';
 import { Untested } from '../plan/model/untested.ts';
+import type { Coverage } from './coverage.ts';
 import type { Source } from './source.ts';
 
 /**
@@ -18,7 +20,9 @@ import type { Source } from './source.ts';
 export async function* profile(instruments: Instruments, { budget, coverage }: Source, first: Subject) {
   const sampler = new Sampler(instruments, budget.sparesReads && !instruments.stores.hasCache, first.noise);
   const begun = await verified(first, sampler);
-  const given = { ...instruments, sampler, budget };
+  const log = logAbout(instruments.log, coverage, [first]);
+  for (const { what, why } of first.missed ?? []) log.miss(what, why);
+  const given = { ...instruments, log, sampler, budget };
   let verifier: Verifier | undefined;
   for (const subject of [first, ...(first.others ?? [])]) {
     const plain = await survey(given, subject.scenario, coverage && untested, subject === first ? begun : undefined);
@@ -27,6 +31,15 @@ export async function* profile(instruments: Instruments, { budget, coverage }: S
     yield Object.freeze<Context>({ ...given, subject, plain, verifier });
   }
 }
+
+/** The log for the cases of these subjects. */
+export const logAbout = (log: CaseLog, coverage: Coverage | undefined, subjects: readonly Subject[]): CaseLog =>
+  log.about({
+    entries: subjects.map(({ name }) => name),
+    onMiss(what) {
+      for (const subject of subjects) coverage?.markMissing(titleOf(subject), what);
+    },
+  });
 
 /** Resolves with the reference that has verified the subject, if one has. */
 async function verified(subject: Subject, sampler: Sampler): Promise<Reference | undefined> {

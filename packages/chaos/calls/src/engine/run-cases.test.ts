@@ -6,7 +6,7 @@ import { compared } from '../cases/violation.ts';
 import { callsReached, checkOf, checksOf } from '../findings/checks.ts';
 import { Masks } from '../instruments/effects/masks.ts';
 import { OutsideCalls } from '../instruments/harness/outside-calls.ts';
-import type { Sampling } from '../instruments/harness/sampler.ts';
+import { Sampler, type Sampling } from '../instruments/harness/sampler.ts';
 import { Waits } from '../instruments/trace/waits.ts';
 import { budgets } from '../kinds/attempts/budget.ts';
 import type { Candidate } from '../kinds/kind.ts';
@@ -25,7 +25,7 @@ async function historyOf(
   }: Pick<CaseRun, 'baseline' | 'statusOf'> & { selection?: CaseSelection; learnsMask?: 'relearn' | 'recheck' } = {},
 ) {
   const events: object[] = [];
-  const masks = new Masks();
+  const sampler = new Sampler({ application: { requests: {} } } as never);
   const run = {
     ...gate,
     selection,
@@ -48,13 +48,13 @@ async function historyOf(
             : [];
         return next === 'x' || next === '.' ? { event: `cut ${place}`, violations, lanes: [], steps: [] } : null;
       },
-      ...(learnsMask && { [learnsMask]: async () => masks.hideRows(added('lines')) }),
+      ...(learnsMask && { [learnsMask]: async () => sampler.masks.hideRows(added('lines')) }),
     };
     return { spec: { call: `call ${place}`, fault: 'cut', rank: 0 }, open: () => one };
   });
   const log = { record: (event: string, value: object) => events.push({ type: 'event', event, value }) };
   const outside = new OutsideCalls(run as never, { requests: {}, hosting: {} } as never);
-  const context = { run, log, outside, sampler: { masks }, waits: new Waits(run as never) } as unknown as Sampling;
+  const context = { run, log, outside, sampler, waits: new Waits(run as never) } as unknown as Sampling;
   const runner = new CaseRunner(context);
   await runner.run(context, new Planner({ budget: budgets.thorough } as Offer, selection).select(cases));
   runner.ledger.verifySelection(context.run.selection);

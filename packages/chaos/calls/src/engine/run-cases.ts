@@ -28,7 +28,7 @@ type Given = Sampling & Partial<Pick<Context, 'verifier'>>;
 
 export type Selected = Candidate & {
   readonly result: CaseResult;
-  /** An obstacle leaves it out, and its entry keeps its verdict. */
+  /** An obstacle leaves its entry partial, and not untested. */
   readonly isOptional?: boolean;
   readonly subject?: Subject;
 };
@@ -74,17 +74,18 @@ export class CaseRunner {
       .map((one) => ({ ...one, ...one.open(), point: one.spec.point }))
       .sort((one, other) => one.spec.rank - other.spec.rank);
     const most = isQuick ? Math.min(QUICK_CASES, ranked.length) : ranked.length;
+    const missFrom = (place: number, why: string): void =>
+      log.miss(`${restOf(ranked, place)}${this.#coverage ? ` of ${titleOf(ranked[place]!.subject!)}` : ''}`, why);
     let isInTime = true;
     const failed: Failed[] = [];
     for (const [place, one] of ranked.entries()) {
       if (this.#source.deadline?.cuts(place >= LEAST_CASES)) {
-        log.leaveOut(`${restOf(ranked, place)} of ${titleOf(one.subject!)}`, NO_TIME);
+        missFrom(place, NO_TIME);
         isInTime = false;
         break;
       }
       if (place === most || (place >= LEAST_CASES && log.spentShare > 1)) {
-        const why = place === most ? `--quick runs the ${QUICK_CASES} most telling` : NO_TIME;
-        if (!this.#coverage) log.leaveOut(restOf(ranked, place), why);
+        missFrom(place, place === most ? `--quick runs the ${QUICK_CASES} most telling` : NO_TIME);
         break;
       }
       if (this.#isEquivalent(one)) {
@@ -94,12 +95,14 @@ export class CaseRunner {
       if (!this.#coverage) run.onCase(one.result.name, place + 1, most);
       const attempt = async () => findings.screen(one, await outside.during(one.attempt));
       const failures = await this.measured('case', () => this.#runOne(context, { ...one, attempt }, findings)).catch(
-        (thrown) => (thrown instanceof Unanswered ? this.#leaveOpen(one, thrown) : Promise.reject(thrown)),
+        (thrown) => (thrown instanceof Unanswered ? this.#leaveOpen(context, one, thrown) : Promise.reject(thrown)),
       );
       const isRed = failures.length > 0;
       failed.push(...failures.map((occurrence) => ({ occurrence, rerun: one.rerun?.() })));
       if (isRed && one.subject?.scenario.origin.isRewound) await this.measured('lines', () => findings.locate());
-      if (isQuick && isRed) break;
+      if (!isQuick || !isRed) continue;
+      if (this.#coverage && place + 1 < ranked.length) missFrom(place + 1, '--quick ends at the first failure');
+      break;
     }
     await this.measured('lines', () => findings.locate());
     // A baseline file is about to accept them all.
@@ -131,7 +134,7 @@ export class CaseRunner {
       first !== null && !unseen.every((own) => findings.isInBaseline(own) || findings.hasConfirmedCause(own));
     const counted = isNew ? await confirmed(context, one, first) : first;
     if (first === null || counted === null) {
-      this.#end(one, { ...one.result, outcome: 'not-reached' });
+      this.#end(context, one, { ...one.result, outcome: 'not-reached' });
       return [];
     }
     if (counted.isLeftOut) {
@@ -154,35 +157,34 @@ export class CaseRunner {
     );
     const outcome = counted.violations.some(isFailure) ? 'failed' : occurrences.length > 0 ? 'warned' : 'held';
     const durationMs = Math.round(first.durationMs);
-    this.#end(one, { ...one.result, outcome: counted.isSkipped ? 'skipped' : outcome, durationMs });
+    this.#end(context, one, { ...one.result, outcome: counted.isSkipped ? 'skipped' : outcome, durationMs });
     if (unseen.length > 0) await context.waits.sleep('log', logDelayMsOf(context));
     return failures;
   }
 
   /** The other cases go on, since a failure among them still counts. */
-  async #leaveOpen(one: Selected & Case, unanswered: Unanswered): Promise<[]> {
-    const { log, recorder, deferral, processes } = this.#instruments;
+  async #leaveOpen(context: Given, one: Selected & Case, unanswered: Unanswered): Promise<[]> {
+    const { log, recorder, deferral, processes } = context;
     await Promise.all([recorder.tap.release('deliver'), recorder.tap.disconnect([])]);
     await deferral.finish();
     await processes.newExits();
-    if (one.isOptional)
-      log.leaveOut(`the case "${one.result.name}"`, unanswered.message, { entries: [one.subject!.name] });
+    if (one.isOptional) log.miss(`the case "${one.result.name}"`, unanswered.message);
     else if (this.#coverage) this.#coverage.end(titleOf(one.subject!), untestedReasonOf(unanswered));
     else log.record(UNANSWERED_EVENT, { name: one.result.name, why: unanswered.message });
-    this.#end(one, { ...one.result, outcome: 'not-reached' });
+    this.#end(context, one, { ...one.result, outcome: 'not-reached' });
     return [];
   }
 
-  #end({ isOptional, subject, requests = [] }: Selected & Case, result: CaseResult): void {
-    const { log } = this.#instruments;
+  #end({ log }: Given, { isOptional, subject, requests = [] }: Selected & Case, result: CaseResult): void {
     this.ledger.hasRunCase = true;
     // As a case without an answer it would leave its endpoint untested.
     if (isOptional && !wasInjected(result)) {
-      log.leaveOut(`the case "${result.name}"`, 'its fault met no call');
+      // The kind of a skipped case has given its own reason.
+      if (result.outcome === 'not-reached') log.miss(`the case "${result.name}"`, 'its fault met no call');
       return;
     }
     log.record(caseEvents.case, result);
-    if (subject?.hasOnlyBest && wasInjected(result)) this.ledger.bestCases.add(result.id);
+    if (subject?.share === 'best' && wasInjected(result)) this.ledger.bestCases.add(result.id);
     const actors = requests.map(({ name, path }) => path?.title ?? name);
     const tests = requests.flatMap(({ test }) => test ?? []);
     this.#coverage?.count(titleOf(subject!), result, actors, { ...pairingOf({ subject, requests }), tests });

@@ -161,7 +161,7 @@ export class Schedule {
     const undo = this.#begin(job);
     let isDone = false;
     try {
-      yield { ...(await open()), hasOnlyBest };
+      yield { ...(await open()), ...(hasOnlyBest && { share: 'best' as const }) };
       isDone = true;
     } finally {
       // The pairs of a path without a verdict run with its next request.

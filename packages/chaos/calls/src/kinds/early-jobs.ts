@@ -84,7 +84,7 @@ async function learnJob(context: Context, job: QueuedJob): Promise<readonly Earl
   if (isRefused || outcome !== 'accepted') {
     const failure = code === NOT_QUEUED ? 'the adapter cannot deliver it' : `it ${response} after that commit too`;
     const why = isRefused ? 'it uses a host, a program or a file that cases may not' : failure;
-    log.leaveOut(`the job ${job.name} before the commit of ${subject.name}`, why);
+    log.miss(`the job ${job.name} before the commit of ${subject.name}`, why);
     return [];
   }
   const tables = callsOf(late, 1).flatMap(({ touches }) => touches);

@@ -63,7 +63,9 @@ async function overlapsOf(context: Context): Promise<readonly Overlap[]> {
     return NOTHING;
   }, true)();
   if (!comesAgain && poll === undefined) {
-    context.log.leaveOut(
+    // A queue without acknowledgements has no lease, and never delivers twice.
+    const isAcknowledged = beside.length > 0 && calls.some((call) => call.isDurable && !beside.includes(call));
+    context.log[isAcknowledged ? 'miss' : 'leaveOut'](
       `two deliveries of the job of ${entryIn(plain).name}`,
       `its queue gave no second one within ${leaseMs / 1_000} s; shorten its lease for the test`,
     );
@@ -128,7 +130,7 @@ async function attemptOf(context: Context, { point, holdsMs, ticksMs }: Overlap)
   // A timer that takes no work twice is sound. A queue that has given no second delivery has tested nothing.
   const isSkipped = againMs === undefined && ticksMs === 0;
   if (isSkipped)
-    context.log.leaveOut(`a second delivery after "${brief(point)}"`, 'the queue gave none during that hold');
+    context.log.miss(`a second delivery after "${brief(point)}"`, 'the queue gave none during that hold');
   const look = async () =>
     judged(context, {
       of: 'overlap',

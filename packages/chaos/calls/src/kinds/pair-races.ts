@@ -121,8 +121,11 @@ export const pairRaces: Kind<RaceSpec, { pairs: readonly Orders[] }> = {
   needs: ['concurrency'],
   dependsOnState: true,
   async learn(context) {
-    for (const call of callsOf(context.plain).filter(({ hasSeveralStatements }) => hasSeveralStatements))
-      context.log.leaveOut(`races between the statements of "${brief(call)}"`, NO_HOLD_FITS);
+    for (const call of callsOf(context.plain).filter(({ hasSeveralStatements }) => hasSeveralStatements)) {
+      // A hold before their commit stands for the holds between them.
+      const isMissed = hidesRaces(call) && !call.canHoldCommit;
+      context.log[isMissed ? 'miss' : 'leaveOut'](`races between the statements of "${brief(call)}"`, NO_HOLD_FITS);
+    }
     return { pairs: await pairsOf(context) };
   },
   plan: ({ pairs }) => withBest(specsWithOwnRace(pairs)),

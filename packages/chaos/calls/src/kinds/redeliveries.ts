@@ -31,7 +31,7 @@ export const redeliveries: Kind<CaseSpec & { delivery: number }, { deliveries: r
     const entry = entryIn(plain);
     const isEvent = redeliveryOf(entry) !== undefined;
     const isOfTest = isRecordedWrite(entry) && entry.test !== undefined;
-    const deliveries: Delivery[] = isEvent && !isRetried(entry) && !subject.hasOnlyPairs ? [{ usual: plain }] : [];
+    const deliveries: Delivery[] = isEvent && !isRetried(entry) && subject.share !== 'pairs' ? [{ usual: plain }] : [];
     for (const followUp of ((isEvent || isOfTest) && subject.followUps?.()) || [])
       if (redeliveryOf(followUp.entries[0])) deliveries.push(...(await deliveriesIn(context, followUp)));
     return { deliveries };
@@ -80,7 +80,7 @@ async function deliveriesIn({ sampler, requester, log }: Context, followUp: Foll
       });
   } catch (thrown) {
     if (!(thrown instanceof NotServed)) throw thrown;
-    log.leaveOut(`${name} after ${later}`, thrown.message);
+    log.miss(`${name} after ${later}`, thrown.message);
   }
   return all.filter(({ usual }) => usual.samples.every(({ replies }) => replies[1]?.outcome === 'accepted'));
 }

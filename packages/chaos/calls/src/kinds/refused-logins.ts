@@ -58,8 +58,7 @@ async function refuseLogins(context: Context, point: Call): Promise<Attempt> {
   await request;
   await untilConsumed();
   await items[0]!.rest();
-  if (!isRefused)
-    context.log.leaveOut(`refused logins at ${dependency}`, `${caller} opened no new connection after a cut`);
+  if (!isRefused) context.log.miss(`refused logins at ${dependency}`, `${caller} opened no new connection after a cut`);
   const event = `${dependency} came back, and refused the logins of ${caller} for a moment`;
   return { event, violations: [], steps: [], lanes: [], isSkipped: !isRefused };
 }

@@ -3,6 +3,7 @@ import type { Attempt } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import type { Scenario } from '../instruments/harness/entry.ts';
 import type { Execution } from '../instruments/harness/execution.ts';
+import { unlessInternal } from '../instruments/harness/internal-error.ts';
 import { type Call, hasData } from '../instruments/trace/call.ts';
 import type { Context } from './attempts/context.ts';
 import { caseRequest, requestOf } from './attempts/request.ts';
@@ -73,7 +74,7 @@ async function faultSeries(context: Context, scenario: Scenario, point: Call, fa
     // An empty pool and an open circuit breaker both end the series.
     if (reply?.meaning === 'timeout' || (reply === null && isFresh)) break;
     isFresh = reply === null || reply.outcome === 'accepted';
-    if (isFresh) execution = await sampler.begin(scenario).catch(() => undefined);
+    if (isFresh) execution = await sampler.begin(scenario).catch(unlessInternal);
   }
   return count === 0 ? null : { event: `${event}, in ${count} requests in a row`, violations: [], steps, lanes: LANES };
 }

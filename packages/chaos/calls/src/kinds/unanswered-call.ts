@@ -61,7 +61,7 @@ async function findStall(context: Context, point: Call): Promise<Attempt | null>
     // A server with one thread, as in development, waits behind a call to its store just as well.
     const control = callsOf(plain).find((call) => !call.isOfJob && !isOutside(call));
     if (!control || !(await holdBeside(context, control, other))?.wasAnswered) {
-      log.leaveOut(`stalls behind ${point.dependency}`, `${point.caller} was not seen to serve two requests at once`);
+      log.miss(`stalls behind ${point.dependency}`, `${point.caller} was not seen to serve two requests at once`);
       return { ...found, violations: [] };
     }
   }

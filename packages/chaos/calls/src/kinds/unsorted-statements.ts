@@ -63,6 +63,7 @@ async function attempt(context: Context, meeting: Meeting): Promise<Attempt | nu
   const found = await stageDeadlock(context, meeting, {
     keys: await keysChangedBy(context, meeting, 0),
     rows: 3,
+    onlyWarns: true,
     remark: `further sessions rewrote two rows of ${subject} with their own values`,
     stop: stopAmongMovedRows,
   });

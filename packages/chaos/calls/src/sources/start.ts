@@ -2,6 +2,7 @@ import { CaseRunner } from '../engine/run-cases.ts';
 import { abilitiesOfServer } from '../engine/source.ts';
 import { type Instruments, observing } from '../instruments/harness/instruments.ts';
 import { Sampler } from '../instruments/harness/sampler.ts';
+import { listMasks } from '../instruments/visibility/masked.ts';
 import { budgets } from '../kinds/attempts/budget.ts';
 import { kindsOfStart } from '../kinds/catalogue.ts';
 import { casesOf, outlineOf, type Suite } from '../kinds/kind.ts';
@@ -23,7 +24,7 @@ export function testStart(instruments: Instruments, suite: Suite): Promise<void>
     for (const kind of planner.kindsOf(kindsOfStart, [suite]))
       await runner.run(context, planner.select(await casesOf(kind, context, outlineOf(application, 'the start', []))));
     runner.ledger.verifySelection(run.selection);
-    sampler.listMasks();
+    listMasks(context);
   }
   return observing(instruments, work, learnt.isSilent());
 }

@@ -10,6 +10,11 @@ export function asAdvice(thrown: unknown): never {
   throw internal === undefined ? thrown : new Error(`${internal}. ${INTERNAL_ADVICE}`);
 }
 
+/** For a `catch` that goes on after any obstacle. A defect of this tool is none, and is thrown on. */
+export function unlessInternal(thrown: unknown): undefined {
+  if (internalErrorIn(thrown) !== undefined) throw thrown;
+}
+
 /** One line for a defect of this tool, also where it is the cause of another error. */
 export function internalErrorIn(thrown: unknown): string | undefined {
   if (!(thrown instanceof Error)) return undefined;

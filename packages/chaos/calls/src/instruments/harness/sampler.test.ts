@@ -19,7 +19,7 @@ test('the result names a column that is masked since the read changes it', async
   expect([rules, leftOut.filter((what) => what.startsWith('the column'))]).toEqual([[], ['the column cards.views']]);
 });
 
-test('the mirror of a duplicate has each reply and each trace in the other lane, and takes no run', async () => {
+test('the mirror of a duplicate has each reply and each trace in the other lane, and takes no run', () => {
   const sampler = new Sampler({ application: { requests: {} } } as Instruments);
   const entry = { name: 'spend' } as Entry;
   const response = (lane: string) => ({
@@ -31,7 +31,7 @@ test('the mirror of a duplicate has each reply and each trace in the other lane,
   const sample = { facts: [], replies: [{ code: 200 }, { code: 409 }], traces: [[{ id: 1 }], []] };
   const samples = [{ ...sample, responses: [response('A')] }];
 
-  const mirror = await sampler.mirror({ scenario: { entries: [entry, entry] }, order: [0, 1], samples } as never);
+  const mirror = sampler.mirror({ scenario: { entries: [entry, entry] }, order: [0, 1], samples } as never);
 
   expect(mirror).toMatchObject({
     order: [1, 0],

@@ -1,60 +1,20 @@
-import { type Fact, STEP } from '../effects/facts.ts';
+import type { Fact } from '../effects/facts.ts';
 import { type Line, Masks } from '../effects/masks.ts';
-import { columnName } from '../effects/names.ts';
 import { type Noise, withNoiseMarked } from '../effects/noise.ts';
 import type { Roles } from '../effects/roles.ts';
 import { isError } from '../effects/status.ts';
-import { type Call, commonTo } from '../trace/call.ts';
-import { type Entry, isAwaited, isRecordedWrite, NotServed, type Reply, type Scenario } from './entry.ts';
-import { Execution, withLanesSwapped } from './execution.ts';
+import type { Call } from '../trace/call.ts';
+import { isAwaited, isRecordedWrite, NotServed, type Reply, type Scenario } from './entry.ts';
+import { Execution } from './execution.ts';
 import type { Instruments } from './instruments.ts';
+import { probeReads, probeSequences } from './mask-probes.ts';
 import { readsOf } from './reads.ts';
+import { firstSampleOf, mirrorOf, type Reference, type Sample } from './reference.ts';
 
-/** A run without a fault, in which each request has ended before the next. */
-export interface Sample {
-  readonly facts: readonly Fact[];
-  readonly lacksReads?: boolean;
-  readonly responses: readonly Fact[];
-  readonly replies: readonly (Reply | undefined)[];
-  /** The calls of each request. */
-  readonly traces: readonly (readonly Call[])[];
-  /** The time that its origin took, and that of its requests with the reading of their effect. */
-  readonly originMs?: number;
-  readonly requestsMs?: number;
-}
-
-/** The runs of one order. Every further one may teach the masks more. */
-export interface Reference {
-  readonly scenario: Scenario;
-  /** Indices of requests. */
-  readonly order: readonly number[];
-  readonly samples: Sample[];
-  /** It takes no runs of its own, since this reference has the same ones in the other lanes. */
-  readonly mirrors?: Reference;
-}
+export { callsOf, entryIn, firstSampleOf, type Reference, replyIn, type Sample, traceIn } from './reference.ts';
 
 /** A pool may still hold connections that an earlier case has broken. */
 const TRIES = 3;
-
-/** `Sampler.reference` takes at least one run, so these three never lack their result. */
-export const firstSampleOf = ({ samples }: Pick<Reference, 'samples'>): Sample => samples[0]!;
-export const replyIn = (reference: Reference, lane = 0): Reply => firstSampleOf(reference).replies[lane]!;
-export const traceIn = ({ traces }: Sample, lane = 0): readonly Call[] => traces[lane]!;
-
-export const entryIn = ({ scenario }: Reference): Entry => scenario.entries[0];
-
-export const callsOf = ({ samples }: Reference, request = 0): readonly Call[] =>
-  // How often a worker wakes up depends on chance.
-  commonTo(samples.map((sample) => traceIn(sample, request))).filter(
-    ({ isBlocking, occurrence }) => !isBlocking || occurrence === 1,
-  );
-
-const mirrored = ({ replies, traces, responses, ...sample }: Sample, entry: Entry): Sample => ({
-  ...sample,
-  replies: [replies[1], replies[0]],
-  traces: [traces[1] ?? [], traces[0] ?? []],
-  responses: withLanesSwapped(responses, entry),
-});
 
 export type Sampling = Instruments & { readonly sampler: Sampler };
 
@@ -66,6 +26,8 @@ export class Sampler {
   readonly #sparesReads: boolean;
   /** Those of the scenarios in which a case has had a difference to grade. */
   readonly #entriesWithReads = new Set<Scenario['entries']>();
+  /** By their originals. */
+  readonly #mirrors = new WeakMap<Reference, Reference>();
   #hasMaskedReads = false;
   #isOfQuery = false;
 
@@ -81,13 +43,21 @@ export class Sampler {
     return !this.#sparesReads || this.#entriesWithReads.has(entries);
   }
 
+  /** The returned function tells whether a mask or a read has been added since. Either may excuse a difference that was seen before. */
+  watch(): () => boolean {
+    const { version } = this.masks;
+    const { size } = this.#entriesWithReads;
+    return () => this.masks.version > version || this.#entriesWithReads.size > size;
+  }
+
   /** Learns the calls and the effect of one entry. @param plain has its runs so far @throws NotServed */
   async learn(scenario: Scenario, plain: Reference = { scenario, order: [0], samples: [] }): Promise<Reference> {
     const [entry] = scenario.entries;
     this.#isOfQuery = isRecordedWrite(entry) && entry.isQuery;
     if (!this.#sparesReads) await this.#maskEffectsOfReads(scenario);
     await this.#add(plain, (this.#instruments.sandbox?.forks ? 2 : 3) - plain.samples.length);
-    await this.#maskSequences(plain);
+    const ofSequences = await probeSequences(this.#instruments, plain, () => this.begin(scenario));
+    if (ofSequences !== undefined) this.masks.learn(ofSequences);
     return plain;
   }
 
@@ -115,24 +85,21 @@ export class Sampler {
     return reference;
   }
 
-  /** The reference with the lanes swapped, for a request and its duplicate. It has to be extended after its original. */
-  async mirror(original: Reference): Promise<Reference> {
-    const reference = { ...original, order: original.order.map((lane) => 1 - lane), samples: [], mirrors: original };
-    await this.extend(reference, 0);
-    return reference;
+  /** The masks learn from the mirror too, now and with each further run of its original. */
+  mirror(original: Reference): Reference {
+    const mirror = mirrorOf(original);
+    this.#mirrors.set(original, mirror);
+    this.#learnMasks(mirror.samples);
+    return mirror;
   }
 
   async extend(reference: Reference, times: number): Promise<void> {
     const { scenario, order, samples, mirrors } = reference;
-    if (mirrors !== undefined) {
-      samples.splice(0, samples.length, ...mirrors.samples.map((one) => mirrored(one, entryIn(mirrors))));
-      return this.masks.learn(samples.map(({ facts, responses }) => [...facts, ...responses]));
-    }
+    if (mirrors !== undefined) return;
     const replaced = samples[0]?.lacksReads ? samples.length : 0;
     if (replaced > 0) await this.#beginReads(scenario);
     const isCostly = scenario.origin.isFresh && (samples.length > 0 || order.length === 0);
-    await this.#add(reference, Math.max(isCostly ? 1 : times, replaced));
-    samples.splice(0, replaced);
+    await this.#add(reference, Math.max(isCostly ? 1 : times, replaced), replaced);
   }
 
   /** Runs the order of a reference once more, and learns nothing from it. */
@@ -167,22 +134,17 @@ export class Sampler {
 
   readonly effectOf = (reference: Reference): readonly Line[] => this.linesOf(firstSampleOf(reference).facts);
 
-  /** Names the data in which a mask may hide a finding. */
-  listMasks(): void {
-    const { log } = this.#instruments;
-    const isData = ({ expires, isOfQueueLibrary }: Fact): boolean => !expires && !isOfQueueLibrary;
-    for (const { kind, subject } of this.masks.unsteady.filter(isData))
-      log.leaveOut(`the ${kind} rows of ${subject}`, 'they also come and go without a fault, so they are not compared');
-    for (const { like, path } of this.masks.blindSpots.filter((mask) => isData(mask.like)))
-      log.leaveOut(
-        `the column ${like.subject}.${columnName(path) || 'value'}`,
-        'reads change it, or it varies without a fault, so it is not compared',
-      );
+  /** The only change of a reference. It gets a new list once all runs have ended. @param replaced the number of old runs that go */
+  async #add(reference: Reference, times: number, replaced = 0): Promise<void> {
+    const samples = [...reference.samples];
+    for (let time = 0; time < times; time++) samples.push(await this.#sample(reference));
+    this.#learnMasks(samples);
+    Object.assign(reference, { samples: samples.slice(replaced) });
+    const mirror = this.#mirrors.get(reference);
+    if (mirror !== undefined) this.#learnMasks(mirror.samples);
   }
 
-  async #add(reference: Reference, times: number): Promise<void> {
-    const { samples } = reference;
-    for (let time = 0; time < times; time++) samples.push(await this.#sample(reference));
+  #learnMasks(samples: readonly Sample[]): void {
     this.masks.learn(samples.map(({ facts, responses }) => [...facts, ...responses]));
   }
 
@@ -195,37 +157,10 @@ export class Sampler {
       this.#hasMaskedReads = true;
       await this.#maskEffectsOfReads(scenario);
     }
-    // The reads may excuse the difference, as a new mask would.
-    this.masks.version += 1;
   }
 
-  /** A case reads more often than a reference, so the changes of reads that `readsOf` does not know, such as stamps, are masked. */
   async #maskEffectsOfReads(scenario: Scenario): Promise<void> {
-    const execution = await this.begin(scenario);
-    const reply = await execution.complete(0, true);
-    if (reply.outcome !== 'accepted') throw new NotServed(reply);
-    await this.#instruments.deferral.finish();
-    if (isAwaited(reply.entry)) await reply.untilShown?.();
-    await this.#instruments.stores.mark();
-    this.masks.learn([await execution.observe(), await execution.observe()]);
-  }
-
-  /** A stamp from a sequence looks like a counter, until a request on another item comes between. Its gaps mean nothing. */
-  async #maskSequences(plain: Reference): Promise<void> {
-    const { scenario } = plain;
-    const counters = (facts: readonly Fact[]) =>
-      facts.filter(({ fields }) => [...fields.keys()].some((path) => path.endsWith(STEP)));
-    const usual = counters(firstSampleOf(plain).facts);
-    if (!scenario.origin.makesItem || this.#instruments.requester.gateBefore(entryIn(plain)) || usual.length === 0)
-      return;
-    const late = await this.begin(scenario);
-    const between = await this.begin(scenario);
-    for (const execution of [between, late]) {
-      await execution.fromNow();
-      if ((await execution.complete(0, true)).outcome !== 'accepted') return;
-    }
-    const found = counters(await late.observe());
-    if (usual.length === found.length) this.masks.learn([usual, found]);
+    this.masks.learn(await probeReads(this.#instruments, await this.begin(scenario)));
   }
 
   async #sample(reference: Reference, triesLeft = TRIES): Promise<Sample> {

@@ -6,6 +6,7 @@ import { nameOfFact } from '../../instruments/effects/facts.ts';
 import { titleOfCommand } from '../../instruments/harness/commands.ts';
 import type { Origin } from '../../instruments/harness/entry.ts';
 import type { Instruments } from '../../instruments/harness/instruments.ts';
+import { unlessInternal } from '../../instruments/harness/internal-error.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
 import { followedUp } from '../../judge/judge.ts';
 import { isFailure } from '../../judge/levels.ts';
@@ -115,6 +116,7 @@ export class Sweeps {
       .send(() => commands.run(command))
       .catch((thrown: Error) => {
         run.signal.throwIfAborted();
+        unlessInternal(thrown);
         log.leaveOut(`repairs by ${titleOfCommand(command)}`, thrown.message);
       });
     await requester.listen(

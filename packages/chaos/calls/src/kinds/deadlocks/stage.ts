@@ -50,6 +50,8 @@ export interface Method {
   readonly rows: number;
   /** The part of the further sessions, for the finding. */
   readonly remark: string;
+  /** Its deadlock would only be a note, so no verdict needs it. */
+  readonly onlyWarns?: true;
   /** Changes the state before the race. */
   prepare?(execution: Execution): Promise<readonly string[]>;
   /** Resolves with the one lock that is left, and for which the statement waits. */
@@ -66,18 +68,18 @@ export const deadlockCase = (context: Context, { scenario, calls }: Meeting, att
   attempt: context.verifier.checked(attempt, false),
 });
 
-/** Runs one entry, and resolves with the rows with a primary key that it has written in the table of the statement. */
+/** Runs one entry, and resolves with the rows that it has written in the table of the statement. */
 export async function rowsWrittenBy(context: Context, execution: Execution, lane: number, statement: Call) {
   await execution.complete(lane);
-  const isOfStatement = ({ service, table, key }: Change): boolean =>
-    service === statement.dependency && isSameTable(table, tableOf(statement)) && !key.startsWith(KEYLESS);
+  const isOfStatement = ({ service, table }: Change): boolean =>
+    service === statement.dependency && isSameTable(table, tableOf(statement));
   return (await context.stores.changes()).filter(isOfStatement);
 }
 
-/** The keys of the rows that one entry changes or deletes in that table, when it runs alone. */
+/** The keys of the rows that one entry changes or deletes in that table, when it runs alone. Only a primary key outlasts a rewind. */
 export async function keysChangedBy(context: Context, { scenario, statement }: Meeting, lane: number) {
   const rows = await rowsWrittenBy(context, await context.sampler.begin(scenario), lane, statement);
-  return rows.filter(({ before }) => before !== undefined).map(({ key }) => key);
+  return rows.filter(({ before, key }) => before !== undefined && !key.startsWith(KEYLESS)).map(({ key }) => key);
 }
 
 /** Locks two rows, and keeps the one that the statement meets first. */
@@ -95,6 +97,7 @@ export async function stageDeadlock(context: Context, meeting: Meeting, method: 
   const { application, run, sampler } = context;
   const { statement } = meeting;
   const table = tableOf(statement);
+  const isDue = !method.onlyWarns;
   const execution = await sampler.begin(meeting.scenario);
   const keys = [...((await method.prepare?.(execution)) ?? method.keys)].slice(0, method.rows);
   const [original] = keys;
@@ -105,29 +108,33 @@ export async function stageDeadlock(context: Context, meeting: Meeting, method: 
       context,
       statement,
       `the run's own server shows no row of ${table} that it changes and that has a primary key`,
+      isDue,
     );
   try {
     const copies = method.rows - keys.length;
     while (keys.length < method.rows) {
       const copy = await locks.copy(original!);
       if (copy === undefined)
-        return leftOut(context, statement, `the constraints of ${table} allow no copy of its row`);
+        return leftOut(context, statement, `the constraints of ${table} allow no copy of its row`, isDue);
       keys.push(copy);
     }
     const copied =
       copies === 0 ? '' : `the tool added ${copies === 1 ? 'a copy' : `${copies} copies`} of a row of ${table}, `;
     const met = await meet(context, execution, meeting, { locks, keys }, { ...method, remark: copied + method.remark });
     // Code that expects exactly one row fails on the added rows, before its statement. A missed call would leave its path untested.
-    if (met === null && (copies > 0 || method.prepare !== undefined))
-      return leftOut(context, statement, `the request does not send it once the tool has added rows to ${table}`);
+    if (met === null && (copies > 0 || method.prepare !== undefined)) {
+      const why = `the request does not send it once the tool has added rows to ${table}`;
+      return leftOut(context, statement, why, isDue && copies === 0);
+    }
     return met;
   } finally {
     await locks.close();
   }
 }
 
-function leftOut({ log }: Context, statement: Call, why: string): Attempt {
-  log.leaveOut(`deadlocks inside "${brief(statement)}"`, why);
+/** @param isDue the statement may deadlock, so its entry is only partial without this case */
+function leftOut({ log }: Context, statement: Call, why: string, isDue: boolean): Attempt {
+  log[isDue ? 'miss' : 'leaveOut'](`deadlocks inside "${brief(statement)}"`, why);
   return { ...NOTHING, isLeftOut: true };
 }
 
@@ -136,7 +143,7 @@ async function meet(
   execution: Execution,
   meeting: Meeting,
   rows: Pick<Stage, 'locks' | 'keys'>,
-  { stop, remark }: Method,
+  { stop, remark, onlyWarns }: Method,
 ): Promise<Attempt | null> {
   const { recorder, requester } = context;
   const { held, statement, scenario } = meeting;
@@ -163,7 +170,7 @@ async function meet(
     await start();
     await first;
     await execution.rest();
-    return leftOut(context, statement, 'the tool could not stop that statement between two of its rows');
+    return leftOut(context, statement, 'the tool could not stop that statement between two of its rows', !onlyWarns);
   }
 
   const before = [...recorder.trace];

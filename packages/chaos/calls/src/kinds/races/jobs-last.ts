@@ -43,7 +43,7 @@ export async function learnJobsLast(
     proven.set(profile, gate);
     return { scenario: pair, order, samples, gate, poll: profile.poll, extend };
   }
-  context.log.leaveOut(`requests before the job of ${entry.name}`, 'the job cannot be put off, so its races only warn');
+  context.log.miss(`requests before the job of ${entry.name}`, 'the job cannot be put off, so its races only warn');
   return undefined;
 }
 

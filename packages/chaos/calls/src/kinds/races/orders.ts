@@ -57,7 +57,7 @@ export async function learnOrders(context: Sampling, pair: Pair): Promise<Orders
   // From one state, and at one server, no order of a request and its duplicate differs from the other.
   const isSymmetric =
     pair.entries[0] === pair.entries[1] && pair.origin.isRewound && context.requester.servers.length === 1;
-  if (isSymmetric) serial.push(await sampler.mirror(serial[0]));
+  if (isSymmetric) serial.push(sampler.mirror(serial[0]));
   else if (!follows) serial.push(await sampler.reference(pair, [1, 0], pair.held.includes(1) ? runs : 1));
   const deferred: JobsLast[] = [];
   const undeferred: Call[] = [];
@@ -111,7 +111,7 @@ export async function learnOrders(context: Sampling, pair: Pair): Promise<Orders
       hasRepeatedSerial = true;
       for (const order of dueFor(need).slice(partial.length))
         partial.push(
-          await (isSymmetric && order[0] === 1 ? sampler.mirror(partial[0]!) : sampler.reference(pair, order, 1)),
+          isSymmetric && order[0] === 1 ? sampler.mirror(partial[0]!) : await sampler.reference(pair, order, 1),
         );
     },
     expected: () => ({

@@ -1,6 +1,7 @@
 import { traitsOf } from '@qflow/protocols';
 import { type Attempt, NOTHING } from '../../cases/case.ts';
 import type { Execution } from '../../instruments/harness/execution.ts';
+import { unlessInternal } from '../../instruments/harness/internal-error.ts';
 import type { Reference, Sampling } from '../../instruments/harness/sampler.ts';
 import { Timeline } from '../../instruments/rewind/timeline.ts';
 import { repeatAfterRewind } from '../../instruments/visibility/rewinds.ts';
@@ -63,9 +64,10 @@ export class RewoundRaces {
     try {
       timeline = await this.#timed(() => Timeline.open(application, run.cluster));
       for (const [race, pass] of await this.#runOn(timeline, cases, serial)) this.#passed.set(race, pass);
-    } catch {
+    } catch (thrown) {
       // New items give the same verdicts, or meet the same error.
       run.signal.throwIfAborted();
+      unlessInternal(thrown);
       await recorder.tap.release('deliver');
       this.#overheadMs = Number.POSITIVE_INFINITY;
     } finally {

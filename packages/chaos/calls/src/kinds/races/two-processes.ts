@@ -13,6 +13,8 @@ const WAITED = 'its requests waited for each other inside the server, as for a l
 
 /** By the orders in one process: those in two, or the reason why there are none. */
 const ordersInTwo = new WeakMap<Orders, Promise<Orders | string>>();
+/** The pairs whose races in two processes are known to be missed. */
+const withLock = new WeakSet<Orders>();
 
 /**
  * A race, and its repeat in two processes where only the memory of one has kept its requests apart.
@@ -24,18 +26,25 @@ const ordersInTwo = new WeakMap<Orders, Promise<Orders | string>>();
 export function raceInAnyProcesses(context: Context, orders: Orders, hold: Hold): Case {
   const inOne = raceOf(context, orders, hold);
   let shown = inOne;
+  function miss(why: string): void {
+    const entries = [...new Set(orders.entries.map(({ name }) => name))];
+    withLock.add(orders);
+    context.log.miss(`races of ${entries.join(' and ')} in two processes`, `${WAITED}; ${why}`);
+  }
   async function attempt(): Promise<Attempt | null> {
     shown = inOne;
     const first = await inOne.attempt();
     if (first === null || first.violations.some(isFailure) || !needsSecondProcess(context, orders, hold)) return first;
     const apart = await getOrInsert(ordersInTwo, orders, () => learnInTwoProcesses(context, orders));
     if (typeof apart === 'string') {
-      const entries = [...new Set(orders.entries.map(({ name }) => name))];
-      context.log.leaveOut(`races of ${entries.join(' and ')} in two processes`, `${WAITED}; ${apart}`);
-      return first;
+      // A busy machine can stall B as a lock does, but hardly twice.
+      const again = withLock.has(orders) ? first : ((await inOne.attempt()) ?? first);
+      if (!again.violations.some(isFailure) && needsSecondProcess(context, orders, hold)) miss(apart);
+      return again;
     }
     const inTwo = raceOf(context, apart, hold);
     const second = await inTwo.attempt();
+    if (second === null) miss('in two processes the hold met no call');
     if (!second?.violations.some(isFailure)) return first;
     shown = inTwo;
     return {

@@ -58,19 +58,22 @@ export async function firstUsesOf(context: Context, suite: 'races' | 'calls'): P
   const { calls = [], tables = [] } = subject.firstUse?.(plain) ?? {};
   if (calls.length === 0 && (tables.length === 0 || suite === 'calls')) return [];
   const call = calls.find(({ kind }) => kind === 'write') ?? calls[0];
-  const leaveOut = (why: string, part = '', more = {}) => {
-    log.leaveOut(`${part}${nounOf(context)} (${call ? `"${brief(call)}"` : `its row in ${tables[0]}`})`, why, more);
+  const what = `${nounOf(context)} (${call ? `"${brief(call)}"` : `its row in ${tables[0]}`})`;
+  const leaveOut = (why: string, part = '') => {
+    log.leaveOut(`${part}${what}`, why);
+    return [];
+  };
+  const miss = (why: string) => {
+    log.miss(what, why);
     return [];
   };
   const mayBeSpared = run.selection === undefined && tables.length === 0;
-  if (run.selection === 'quick') return leaveOut('each case needs a fresh deployment, which --quick has no time for');
+  if (run.selection === 'quick') return miss('each case needs a fresh deployment, which --quick has no time for');
   if (mayBeSpared && calls.every(readsCatalogue))
     return leaveOut(`it only reads the store's catalogue, and ${WHOLE_START}`);
   if (!log.hasTimeToPlan(nounOf(context))) return [];
   if (mayBeSpared && budget.tooSlowStartMs && (await processes.measureRestartMs()) > budget.tooSlowStartMs)
-    return leaveOut(`a start takes over ${budget.tooSlowStartMs / 1_000} s, and ${WHOLE_START}`, '', {
-      entries: [context.subject.name],
-    });
+    return miss(`a start takes over ${budget.tooSlowStartMs / 1_000} s, and ${WHOLE_START}`);
   const uses = await observed(context);
   if (uses.length === 0) return leaveOut('a fresh deployment did not show it again');
   // Many frameworks load settings once, and the references of a race alone take several starts.

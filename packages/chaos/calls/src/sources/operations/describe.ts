@@ -2,7 +2,7 @@ import type { Subject } from '../../cases/subject.ts';
 import type { Fact } from '../../instruments/effects/facts.ts';
 import { alone, type Scenario } from '../../instruments/harness/entry.ts';
 import { type Instruments, openStores } from '../../instruments/harness/instruments.ts';
-import { internalErrorIn } from '../../instruments/harness/internal-error.ts';
+import { unlessInternal } from '../../instruments/harness/internal-error.ts';
 import { callsOf, entryIn, type Reference, Sampler, type Sampling } from '../../instruments/harness/sampler.ts';
 import { type Call, hasData, labelOf } from '../../instruments/trace/call.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
@@ -28,7 +28,7 @@ export async function describeOperations(instruments: Instruments): Promise<Prev
   // The other suites may still run, so an obstacle is a line and no error.
   const note = (thrown: Error): undefined => {
     context.run.signal.throwIfAborted();
-    if (internalErrorIn(thrown)) throw thrown;
+    unlessInternal(thrown);
     lines.push(`  unknown: ${thrown.message}`);
   };
   await openStores(context).catch(note);

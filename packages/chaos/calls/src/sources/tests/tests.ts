@@ -4,7 +4,7 @@ import type { Application } from '@qflow/systems';
 import { listUnknownWebhooks } from '../../engine/entries/webhooks.ts';
 import { changesSinceVersion, versionOfCode } from '../../instruments/changes/changes.ts';
 import type { Instruments } from '../../instruments/harness/instruments.ts';
-import { asAdvice } from '../../instruments/harness/internal-error.ts';
+import { asAdvice, unlessInternal } from '../../instruments/harness/internal-error.ts';
 import { Since } from '../../instruments/harness/since.ts';
 import { testsOf } from '../../instruments/settings.ts';
 import { MOST_CROSS_TEST_PAIRS } from '../../plan/cross-test-pairs.ts';
@@ -60,7 +60,7 @@ export function testInTests(run: CaseRun, application: Application, selection: S
       const narrowed = { ...selection, tests: only };
       const stages = await observe(pool, first, narrowed, { startedAtMs, runs, logs })
         .then((seen) => plan(pool, first, narrowed, seen))
-        .catch((thrown) => (mayWiden && !run.signal.aborted ? undefined : Promise.reject(thrown)));
+        .catch((thrown) => (mayWiden && !run.signal.aborted ? unlessInternal(thrown) : Promise.reject(thrown)));
       if (stages !== undefined) {
         const { whyFailed } = stages.observed;
         if (whyFailed !== undefined) run.tell?.(`Warning: ${whyFailed}. The cases use the tests that passed.`);
@@ -85,7 +85,7 @@ async function testInOneProcess(pool: Pool, first: Worker, selection: Selection,
   const sandbox = await run.cluster.openSandbox!({ directory: hosting.directory, sockets: [] });
   if ('why' in sandbox) return false;
   const seen = await observe(pool, first, selection, { ...start, runs: 1, sandbox }).catch((thrown) =>
-    run.signal.aborted ? Promise.reject(thrown) : undefined,
+    run.signal.aborted ? Promise.reject(thrown) : unlessInternal(thrown),
   );
   if (seen === undefined || seen.observed.whyFailed !== undefined) return false;
   if (await hasLeftSandbox(first.instruments, seen.observed.outreach)) return false;
@@ -93,7 +93,11 @@ async function testInOneProcess(pool: Pool, first: Worker, selection: Selection,
   const isRerun = first.process?.run.isWaiting === true;
   await execute(pool, stages);
   const { ledger, coverage } = stages.work.schedule;
-  const isSure = !isRerun || !ledger.hasRunCase || coverage.results.some(({ outcome }) => outcome === 'failed');
+  const isSure =
+    !isRerun ||
+    !ledger.hasRunCase ||
+    coverage.hasDefect ||
+    coverage.results.some(({ outcome }) => outcome === 'failed');
   if (!isSure || !hasReachedCase(stages)) return false;
   conclude(first.instruments, stages, selection);
   return true;
@@ -102,7 +106,10 @@ async function testInOneProcess(pool: Pool, first: Worker, selection: Selection,
 /** Where its path replays and lacks the case, a fix has changed the calls. More tests would not bring it back. */
 function hasReachedCase({ observed, work }: Stages): boolean {
   const { ledger, coverage } = work.schedule;
-  return ledger.hasRunCase || (observed.whyFailed === undefined && coverage.results.some(hasVerdict));
+  // A wider run would start without the internal error of this one.
+  return (
+    ledger.hasRunCase || coverage.hasDefect || (observed.whyFailed === undefined && coverage.results.some(hasVerdict))
+  );
 }
 
 /** Observes the tests and makes the plan, as lines for `--try`. No case runs. @param logs the folder that will keep them */

@@ -1,5 +1,6 @@
 import { readsBeside } from '../../engine/replay/subject.ts';
 import { titleOfCommand } from '../../instruments/harness/commands.ts';
+import { unlessInternal } from '../../instruments/harness/internal-error.ts';
 import type { Since } from '../../instruments/harness/since.ts';
 import { meets } from '../../instruments/trace/timers.ts';
 import type { Reach } from '../../plan/filter.ts';
@@ -20,7 +21,7 @@ export async function reachesIn(
   const ofCommands: Reach[] = [];
   for (const command of instruments.commands.names.filter((one) => !isSkipped(instruments, one))) {
     // Its own turn tells the reason.
-    const work = since.selectsAll ? undefined : await findWork(instruments, command, moments).catch(() => undefined);
+    const work = since.selectsAll ? undefined : await findWork(instruments, command, moments).catch(unlessInternal);
     since.note({ kind: 'request', endpoint: titleOfCommand(command) });
     ofCommands.push({
       endpoint: titleOfCommand(command),

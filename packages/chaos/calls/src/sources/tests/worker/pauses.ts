@@ -4,6 +4,7 @@ import { checkpointOrigin } from '../../../engine/origins/checkpoint.ts';
 import type { Replayable } from '../../../engine/replay/replayable.ts';
 import { Subjects } from '../../../engine/replay/subject.ts';
 import { NotServed } from '../../../instruments/harness/entry.ts';
+import { unlessInternal } from '../../../instruments/harness/internal-error.ts';
 import type { Checkpoint } from '../../../instruments/rewind/timeline.ts';
 import { WAITS } from '../../../instruments/trace/waits.ts';
 import { Traffic } from '../../../plan/endpoints.ts';
@@ -103,7 +104,7 @@ export class Pauses {
     if (!server.forks && this.#exchanges.at(-1)?.effect !== undefined)
       await instruments.recorder.rest(WAITS.silence.withJobsMs);
     // The exit of the command tells of a process that has ended.
-    await server.reset().catch(() => undefined);
+    await server.reset().catch(unlessInternal);
     await checkpointOrigin(instruments, timeline, this.#before, { restarts: false, hasFiles: false }).restore([]);
     await restoreCounts();
   }
@@ -163,8 +164,14 @@ export class Pauses {
     const subjects = new Subjects(this.#replayableFor(job, sample, surroundings), { dropsReads: true });
     const sound = this.#server.forks ? requestPairs : await withSoundPartners(subjects, sample, requestPairs);
     // These two need a read that has followed the write.
-    const { read, twoItems, ...subject } = subjects.of(sample, sound);
-    return job.hasOwnCases ? subject : { ...subject, hasOnlyPairs: true, pairs: () => subjects.pairsOf(sound) };
+    const { read, twoItems, ...own } = subjects.of(sample, sound);
+    const missed = planned.flatMap(([pair], place) =>
+      pair && sound[place]!.length === 0
+        ? { what: `${pair.first.endpoint} against ${pair.second.endpoint}`, why: UNSOUND_PARTNER }
+        : [],
+    );
+    const subject = { ...own, missed };
+    return job.hasOwnCases ? subject : { ...subject, share: 'pairs', pairs: () => subjects.pairsOf(sound) };
   }
 
   #replayableFor(job: Job, sample: Replay & Write, { observed, isSkipped, isHabit }: PlanKnowledge): Replayable {
@@ -240,6 +247,8 @@ export class Pauses {
     return recorder.until('leak', () => recorder.reading.inTransaction.length === 0, WAITS.repair.leastMs);
   }
 }
+
+const UNSOUND_PARTNER = 'a replay of the partner does not repeat what it has done';
 
 /** No rewind reaches the memory of Node.js. So a partner has to show that it replays, as its own job may not have run yet. */
 async function withSoundPartners(subjects: Subjects, sample: Write, all: readonly (readonly RequestPair[])[]) {

@@ -85,7 +85,8 @@ export class PausedServer implements Sandbox {
   }
 
   whyNoSecondProcess(): string | undefined {
-    if (!this.forks) return 'Node.js cannot fork a test';
+    if (!this.forks)
+      return 'Node.js cannot fork a test, so lock the row in the database, or state "singleProcess: true"';
     const isFaked = this.#hasReplacedCache || this.#pause?.secondPort === undefined;
     return isFaked ? 'the tests keep a cache in memory, whose locks all processes may share in production' : undefined;
   }
