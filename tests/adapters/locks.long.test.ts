@@ -36,7 +36,7 @@ describe.each(['1', '0'])('with BUG=%s', (BUG) => {
     expect(warnings.map(({ excuse }) => excuse)).toContainEqual(expect.stringContaining('savepoint'));
   });
 
-  test.each(['first_delivery', 'later_delivery'])(
+  test.each(['first_delivery', 'later_delivery', 'keyless_delivery'])(
     'an upsert deadlocks with its reversed copy in a %s',
     async (name) => {
       const { cases } = await expectBug(await nursery(name), 'races', 'error-in-race', 'the unsorted upsert');

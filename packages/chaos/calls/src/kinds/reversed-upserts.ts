@@ -1,3 +1,4 @@
+import { KEYLESS } from '@qflow/protocols/readers';
 import { nameOfCall } from '../cases/case-id.ts';
 import type { Execution } from '../instruments/harness/execution.ts';
 import { firstSampleOf } from '../instruments/harness/sampler.ts';
@@ -6,6 +7,7 @@ import type { Context } from './attempts/context.ts';
 import {
   deadlockCase,
   hasSameRows,
+  keysChangedBy,
   type Meeting,
   rowsWrittenBy,
   stageDeadlock,
@@ -55,16 +57,17 @@ async function meetingsOf(context: Context): Promise<readonly Meeting[]> {
 }
 
 async function attempt(context: Context, meeting: Meeting) {
-  const { scenario, statement } = meeting;
-  const written = await rowsWrittenBy(context, await context.sampler.begin(scenario), 0, statement);
-  const keys = written.filter(({ before }) => before !== undefined).map(({ key }) => key);
+  const { statement } = meeting;
+  const keys = await keysChangedBy(context, meeting, 0);
   const locked = `a further session locked a row of ${tableOf(statement)}`;
   const method = { keys, rows: 2, remark: locked, stop: stopAtFirstRow };
   if (keys.length > 1) return stageDeadlock(context, meeting, method);
 
-  // No session can lock a row that the upsert has yet to insert.
+  // No session can lock a row that the upsert has yet to insert, and a row without a primary key is known only once it is written.
   const prepare = async (execution: Execution) =>
-    (await rowsWrittenBy(context, execution, 0, statement)).map(({ key }) => key);
+    (await rowsWrittenBy(context, execution, 0, statement)).flatMap(({ key, after }) =>
+      after === undefined ? [] : key.replace(KEYLESS, ''),
+    );
   return stageDeadlock(context, meeting, {
     ...method,
     prepare,

@@ -36,6 +36,12 @@ def test_later_delivery(client):
     assert client.post("/deliveries", json={"kinds": ["moss", "fern", "ivy"]}).status_code == 201
 
 
+def test_keyless_delivery(client):
+    with engine.begin() as db:
+        db.exec_driver_sql("alter table stock drop constraint stock_pkey, add unique (kind)")
+    test_later_delivery(client)
+
+
 def test_water(client):
     assert client.post("/beds/4/water").status_code == 204
 
