@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test, vi } from 'vitest';
 import { copyOf } from '../project.ts';
+import { raceSchool, schoolWith } from './school.ts';
 import { shop } from './shop.ts';
 
 vi.setConfig({ testTimeout: 600_000 });
@@ -85,4 +86,11 @@ test('a file names a function, and skips routes', async () => {
     1,
     { [`function ${METHOD}`]: 'failed', 'POST /koa/items/{id}/order': 'skip', 'PUT /hono/items/{id}/order': 'skip' },
   ]);
+});
+
+test('sound functions pass at their limits, and a lock in memory leaves the run partial', async () => {
+  const { said, status, endpoints } = await raceSchool('0');
+
+  expect({ status, endpoints }, said).toEqual({ status: 0, endpoints: schoolWith('passed') });
+  expect(said).toContain('Partial: no findings · 2 of 3 endpoints tested, 1 more in part');
 });

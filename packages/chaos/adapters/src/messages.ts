@@ -40,6 +40,8 @@ const callSchema = z.object({
   hasKnownQueue: flag,
   /** The body of a test calls this function itself, so it may be guessed to be an entry. */
   isOfBody: flag,
+  /** The code declares this function an entry, as `"use server"` does. */
+  isDeclared: flag,
   /** Where another test can make this call too: see `CALL_PATH`. */
   address: optional(name),
   /** Where the responses of this process have `functions`: the id of this function among those. */

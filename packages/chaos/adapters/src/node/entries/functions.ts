@@ -9,6 +9,7 @@ import { comingAgain, meaningOf } from './deliveries.ts';
 import { reported } from './errors.ts';
 import { type Offer, type Outcome, offer, RETURNS, standingFor } from './offer.ts';
 import { isProcessor } from './processors.ts';
+import { hasServerActions } from './server-actions.ts';
 
 const named = new Set(settings.tests.namedFunctions);
 
@@ -18,10 +19,11 @@ export function callFunction(called: Called, { file, name: ownName }: Place): un
   const name = `${projectPath(file)}:${ownName}`;
   const isTask = isJob(args[0]) && isProcessor(callee, file, args[0]);
   const isNamed = named.has(ownName.split('.').at(-1)!) || named.has('*');
-  if (!(isTask || isNamed || site.isOfBody)) return callPlainly(called);
+  const isDeclared = hasServerActions(file);
+  if (!(isTask || isNamed || isDeclared || site.isOfBody)) return callPlainly(called);
   const call: Call = isTask
     ? { kind: 'task', name, isRedelivered: true }
-    : { kind: 'function', name, isOfBody: site.isOfBody };
+    : { kind: 'function', name, isOfBody: site.isOfBody, isDeclared };
   const shown = isTask ? args[0].data : namedArguments(callee, args);
   const mayWait = site.isAwaited || types.isAsyncFunction(callee);
   function prepare(): ReturnType<Offer['prepare']> {
@@ -57,8 +59,8 @@ const outcomeOfError = (error: Internal): Outcome => ({
 
 const isJob = (value: Internal): boolean => typeof value === 'object' && value !== null && 'data' in value;
 
-/** Whether a `throw` of the project has made it, as for a refusal. The engine throws these three classes for a bug. */
+/** Whether a `throw` of the project has made it, as for a refusal. The engine and `assert` throw these four classes for a bug. */
 function isMeant(error: Internal): boolean {
   const [, place] = /^\s+at (?:.*\()?(.*)/m.exec(String(error?.stack)) ?? [];
-  return place !== undefined && isOfProject(place) && !/^(Type|Reference|Syntax)Error$/.test(error.name);
+  return place !== undefined && isOfProject(place) && !/^(Type|Reference|Syntax|Assertion)Error$/.test(error.name);
 }

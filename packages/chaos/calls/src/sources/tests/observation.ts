@@ -25,7 +25,7 @@ export interface Outcome {
 }
 
 /** An invocation that a test has made in a run without any pause. It holds no body, and no value of a row. */
-export interface Observation extends Pick<Invocation, 'kind' | 'isGuessed' | 'mayBeStandIn' | 'code'> {
+export interface Observation extends Pick<Invocation, 'kind' | 'isGuessed' | 'isDeclared' | 'mayBeStandIn' | 'code'> {
   /** Finds it again in another run: its test or shared set-up, and its place there. */
   readonly key: string;
   /** Its place in the whole run. */

@@ -236,7 +236,7 @@ export class Observer implements Follower {
     this.#collectOutsideRequests();
     const route = announced.route ?? response?.route;
     const endpoint = endpointOf({ invocation, route });
-    const { kind, isGuessed = false, mayBeStandIn = false, isOfBody, code } = invocation;
+    const { kind, isGuessed = false, isDeclared, mayBeStandIn = false, isOfBody, code } = invocation;
     const isEntry = response === undefined ? !mayHoldRequests(announced) : response.status !== 0;
     if (!isEntry || (isGuessed && !isOfBody)) {
       if (!isShared) this.#test?.calls.push(...calls);
@@ -254,6 +254,7 @@ export class Observer implements Follower {
       isShared,
       kind,
       isGuessed,
+      isDeclared,
       mayBeStandIn,
       code,
       endpoint,

@@ -13,7 +13,7 @@ const STATEMENTS: Readonly<Record<string, Statement>> = {
   create: { ...onItems, shape: 'create', isOfSchema: true },
 };
 
-/** Each line is `TEST KIND NAME: STATEMENTS`. The kind `guess` is a function that nobody has named. */
+/** Each line is `TEST KIND NAME: STATEMENTS`. The kind `guess` is a function that nobody has named, and `action` a declared one. */
 function keptOf(lines: readonly string[], { run = [] as string[], guesses = true, hasCode = false } = {}) {
   const table = new StatementTable();
   const all = lines.map((line, order) => {
@@ -21,7 +21,8 @@ function keptOf(lines: readonly string[], { run = [] as string[], guesses = true
     const statements = table.setOf(words.map((word) => STATEMENTS[word]!));
     const isGuessed = kind === 'guess';
     const call = {
-      kind: isGuessed ? 'function' : kind,
+      kind: isGuessed || kind === 'action' ? 'function' : kind,
+      isDeclared: kind === 'action',
       isGuessed,
       mayBeStandIn: kind !== 'request',
       code: hasCode ? endpoint : undefined,
@@ -43,6 +44,8 @@ test.for([
   ['no function that a request runs', ['t guess f: select update', 'u request r: lock select update'], ['r']],
   ['nor its other branches', ['t guess f: update', 'v guess f: select update', 'u task r: update'], ['r']],
   ['a named function without a write', ['t function f: select'], ['f']],
+  ['a server action that looks like a factory', ['t action f: select insert', 't request r: lock'], ['f', 'r']],
+  ['no server action without a write', ['t action f: select'], []],
   ['no task without a write', ['t task f: select'], []],
   ['no handler without a store', ['t handler f:', 'u handler g: select'], ['g']],
 ] as const)('takes %s', ([, lines, kept]) => {

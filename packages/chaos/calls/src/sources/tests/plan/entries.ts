@@ -13,12 +13,12 @@ export function entriesAmong(
   run: ReadonlySet<string>,
   guesses: boolean,
 ): readonly Observation[] {
-  // Many tasks and commands only read, or only send a mail. A user who names a function wants to hear why it stays untested.
+  // Many tasks, commands and server actions only read, or only send a mail. A user who names a function wants to hear why it stays untested.
   const writing = new Set(all.filter(writes).map(({ endpoint }) => endpoint));
   // The unit test of a handler often mocks all its stores, and a server in the tests may only stand for a provider.
   const storing = new Set(all.flatMap(({ endpoint, statements }) => (statements.all.length > 0 ? endpoint : [])));
-  function isKnownEntry({ kind, endpoint, isGuessed, mayBeStandIn }: Observation): boolean {
-    if (kind === 'task' || kind === 'command') return writing.has(endpoint);
+  function isKnownEntry({ kind, endpoint, isGuessed, isDeclared, mayBeStandIn }: Observation): boolean {
+    if (kind === 'task' || kind === 'command' || isDeclared) return writing.has(endpoint);
     return kind === 'function' ? !isGuessed : !mayBeStandIn || storing.has(endpoint);
   }
   const known = all.filter(isKnownEntry);

@@ -25,9 +25,9 @@ export interface Rivals {
  * already. This finds the copies that get past such a check.
  */
 export async function rivalsOf(own: Replay, trials: Trials): Promise<readonly Rivals[]> {
-  const { kind, address, isGuessed } = own.invocation;
+  const { kind, address } = own.invocation;
   // Any other call takes its arguments from its test, and not from these bytes.
-  if (isGuessed || (kind !== 'request' && address === undefined) || !mayTellActor(own)) return [];
+  if ((kind !== 'request' && address === undefined) || !mayTellActor(own)) return [];
   const request = sendableOf(own);
   const { replay: again, response } = await trials.send(request);
   if ((await trials.send(request, 'now')).replay.effect === own.effect) return [];

@@ -313,8 +313,10 @@ export class TestRun {
       [HEADERS.context]: String(context),
     };
     const { entries } = testsOf(this.#server.instruments.application);
-    const isGuessed = call?.kind === 'function' && !entries.some((one) => namesFunction(one, call.name));
-    const invocation = { ...overHttp({ method, url, headers, body }), ...call, isGuessed, mayBeStandIn };
+    const isUnnamed = call?.kind === 'function' && !entries.some((one) => namesFunction(one, call.name));
+    const isDeclared = isUnnamed && call.isDeclared === true;
+    const isGuessed = isUnnamed && !isDeclared;
+    const invocation = { ...overHttp({ method, url, headers, body }), ...call, isDeclared, isGuessed, mayBeStandIn };
     const test = this.#running?.test ?? group;
     // A test that polls sends another number of reads in each run, so these have a count of their own. So has each function.
     const place = `${isQuery(invocation) ? 'read' : 'write'} ${call?.name ?? ''} ${this.#fixtures.at(-1) ?? test}`;
