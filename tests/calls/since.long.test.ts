@@ -164,6 +164,6 @@ test('--for observes the tests that follow the end of its time', withPostgres, a
 
   expect(ended.status, ended.said).toBe(0);
   expect(Object.keys(ended.endpoints)).toEqual(expect.arrayContaining([CREATE, TIP, CANCEL]));
-  expect(Object.values(ended.endpoints)).toContain('passed');
+  expect(Object.values(ended.endpoints)).toContain('partial');
   expect(ended.said).toContain('The observation has used up the time of --for');
 });

@@ -25,7 +25,8 @@ describe.each([
 
     const endpoints = {
       ...all('jobs', 'on_celery on_huey on_dramatiq on_rq retried locked', outcome),
-      ...all('jobs', 'delayed patched refused', 'passed'),
+      ...all('jobs', 'delayed patched', 'passed'),
+      ...all('jobs', 'refused', 'partial'),
     };
     expect(ended, ended.said).toMatchObject({ status, endpoints, warnings: [] });
     expect(ended.cases.filter((name) => name.includes('after its job'))).toHaveLength(BUG === '1' ? 6 : 2);

@@ -44,7 +44,8 @@ export interface Judgement {
   readonly notes: readonly string[];
 }
 
-const hasVerdict = ({ outcome }: { readonly outcome: string }): boolean => outcome === 'passed' || outcome === 'failed';
+const hasVerdict = ({ outcome }: { readonly outcome: string }): boolean =>
+  ['passed', 'partial', 'failed'].includes(outcome);
 
 export function judge(result: unknown, labels: Labels): Judgement {
   const { data } = resultSchema.safeParse(result);
