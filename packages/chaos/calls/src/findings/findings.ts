@@ -5,6 +5,7 @@ import { condensed } from '../cases/steps.ts';
 import { causeOf, type Violation } from '../cases/violation.ts';
 import { type Entry, isRecordedWrite } from '../instruments/harness/entry.ts';
 import { type Instruments, logDelayMsOf } from '../instruments/harness/instruments.ts';
+import { unlessInternal } from '../instruments/harness/internal-error.ts';
 import type { Call } from '../instruments/trace/call.ts';
 import { isFailure, isFinding } from '../judge/levels.ts';
 import { groupOf } from './cause.ts';
@@ -147,7 +148,11 @@ export class Findings {
     this.#unlocated.clear();
     for (const { occurrence, finding } of fresh) {
       // The finding also stands without a place.
-      if (cluster.logs !== undefined) await this.#place(occurrence, finding).catch(() => signal.throwIfAborted());
+      if (cluster.logs !== undefined)
+        await this.#place(occurrence, finding).catch((thrown) => {
+          signal.throwIfAborted();
+          unlessInternal(thrown);
+        });
       this.#announce(this.#all.get(finding.id)!.finding);
     }
     await this.#locator.untilLogged();
