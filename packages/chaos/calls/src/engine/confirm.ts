@@ -1,9 +1,9 @@
 import type { Attempt, Case } from '../cases/case.ts';
 import type { Violation } from '../cases/violation.ts';
 import { damageOf } from '../findings/damage.ts';
-import { occurrenceOf } from '../findings/findings.ts';
 import { idOf } from '../findings/identity.ts';
 import type { Occurrence } from '../findings/occurrence.ts';
+import { occurrenceOf } from '../findings/occurrence.ts';
 import { type Instruments, logDelayMsOf } from '../instruments/harness/instruments.ts';
 import type { Sampler } from '../instruments/harness/sampler.ts';
 import { WAITS } from '../instruments/trace/waits.ts';

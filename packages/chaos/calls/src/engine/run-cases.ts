@@ -1,9 +1,10 @@
+import { channel } from 'node:diagnostics_channel';
 import { type CaseResult, caseEvents, groupsOf, wasInjected } from '@qflow/core';
 import type { Attempt, Case } from '../cases/case.ts';
 import { type Subject, titleOf } from '../cases/subject.ts';
 import { UNANSWERED_EVENT } from '../findings/checks.ts';
-import { Findings, occurrenceOf } from '../findings/findings.ts';
-import { type Occurrence, pairingOf } from '../findings/occurrence.ts';
+import { Findings } from '../findings/findings.ts';
+import { type Occurrence, occurrenceOf, pairingOf } from '../findings/occurrence.ts';
 import { canRerun, type Failed, Fixer } from '../fixes/fixer.ts';
 import { withStaleRead } from '../fixes/stale-read.ts';
 import { NO_TIME } from '../instruments/harness/case-log.ts';
@@ -19,6 +20,10 @@ import type { Coverage } from './coverage.ts';
 import type { Deadline } from './deadline.ts';
 import { Ledger } from './ledger.ts';
 import type { Source } from './source.ts';
+
+/** They tell `tests/corpus/collect.mjs` to which case a record belongs. */
+const caseBegins = channel('qflow-chaos:case-begins');
+const caseEnds = channel('qflow-chaos:case-ends');
 
 const QUICK_CASES = 12;
 /** So many run whatever the time is, since a pass without cases would say nothing. */
@@ -94,8 +99,9 @@ export class CaseRunner {
       }
       if (!this.#coverage) run.onCase(one.result.name, place + 1, most);
       const attempt = async () => findings.screen(one, await outside.during(one.attempt));
-      const failures = await this.measured('case', () => this.#runOne(context, { ...one, attempt }, findings)).catch(
-        (thrown) => (thrown instanceof Unanswered ? this.#leaveOpen(context, one, thrown) : Promise.reject(thrown)),
+      const runOne = () => caseBegins.runStores(one, () => this.#runOne(context, { ...one, attempt }, findings));
+      const failures = await this.measured('case', runOne).catch((thrown) =>
+        thrown instanceof Unanswered ? this.#leaveOpen(context, one, thrown) : Promise.reject(thrown),
       );
       const isRed = failures.length > 0;
       failed.push(...failures.map((occurrence) => ({ occurrence, rerun: one.rerun?.() })));
@@ -177,6 +183,7 @@ export class CaseRunner {
 
   #end({ log }: Given, { isOptional, subject, requests = [] }: Selected & Case, result: CaseResult): void {
     this.ledger.hasRunCase = true;
+    caseEnds.publish(result);
     // As a case without an answer it would leave its endpoint untested.
     if (isOptional && !wasInjected(result)) {
       // The kind of a skipped case has given its own reason.

@@ -1,45 +1,29 @@
-import { type CaseFinding, caseEvents, consequences, joinedDamage, joinedPairings, lackingDamage } from '@qflow/core';
+import { type CaseFinding, caseEvents, consequences, lackingDamage } from '@qflow/core';
 import { uniq } from 'es-toolkit';
 import type { Attempt, CaseRequest } from '../cases/case.ts';
-import { condensed } from '../cases/steps.ts';
-import { causeOf, type Violation } from '../cases/violation.ts';
-import { type Entry, isRecordedWrite } from '../instruments/harness/entry.ts';
-import { type Instruments, logDelayMsOf } from '../instruments/harness/instruments.ts';
+import type { Instruments } from '../instruments/harness/instruments.ts';
 import { unlessInternal } from '../instruments/harness/internal-error.ts';
 import type { Call } from '../instruments/trace/call.ts';
-import { isFailure, isFinding } from '../judge/levels.ts';
 import { groupOf } from './cause.ts';
 import type { RecordedFinding } from './checks.ts';
 import { damageOf } from './damage.ts';
-import { decisiveCalls } from './decisive-calls.ts';
-import { diagnose, hintOf, summaryOf, withoutNoise } from './diagnosis.ts';
+import { described, forGate, joined } from './description.ts';
+import { diagnose } from './diagnosis.ts';
 import { idOf } from './identity.ts';
 import { type Located, Locator, type Site } from './locator.ts';
-import { isRace, type Occurrence, pairingOf } from './occurrence.ts';
-import { ruleOf } from './rules/catalogue.ts';
-import { differencesIn } from './wording.ts';
+import { isRace, type Occurrence } from './occurrence.ts';
+import { placed } from './placing.ts';
+import { screened } from './screening.ts';
 
 // A finding is one cause, however many cases show it.
 //
 // Three holds of `POST /spend` each lose an update of `cards.balance`. Each gives an occurrence: a violation with its case and its steps.
 // The rule of that violation, in `rules/`, names the traits that make its id, so all three become one finding. The judge has decided whether
-// it fails the run, `damage.ts` describes it for the baseline file, and `locator.ts` finds its source line.
+// it fails the run, `description.ts` gives its words and its damage, and `placing.ts` its source line.
 
 type Context = Pick<Instruments, 'run' | 'application' | 'log' | 'waits' | 'sandbox'>;
 
-const ONLY_IN_TESTS = 'only tests run it inside the request, as with a job that production gives to a queue';
-
 const STATUSES = ['new', 'warning', 'accepted'];
-
-export const occurrenceOf = (
-  one: Omit<Occurrence, 'violation' | 'steps'>,
-  { steps }: Attempt,
-  violation: Violation,
-): Occurrence => ({
-  ...one,
-  steps,
-  violation,
-});
 
 /** Takes the place of the advice that follows from the calls alone. */
 type Tried = Required<Pick<CaseFinding, 'fix' | 'cure'>>;
@@ -72,18 +56,8 @@ export class Findings {
     this.#locator = new Locator(context, located);
   }
 
-  /** The attempt without the violations that are no findings. */
   async screen(one: Omit<Occurrence, 'violation' | 'steps'>, attempt: Attempt | null): Promise<Attempt | null> {
-    if (attempt === null) return null;
-    const violations: Violation[] = [];
-    for (const violation of attempt.violations.filter(isFinding)) {
-      const occurrence = occurrenceOf(one, attempt, violation);
-      if (violation.rule === 'unsorted-locks' && (await this.#locator.sortsBefore(occurrence))) continue;
-      const place = isFailure(violation) ? await this.#locator.switchForTestsIn(withoutNoise(occurrence)) : undefined;
-      if (place === undefined) violations.push(violation);
-      else this.#context.log.leaveOut(`the work that ${place.file}:${place.line} starts`, ONLY_IN_TESTS);
-    }
-    return { ...attempt, violations };
+    return attempt && screened(attempt, one, this.#locator, this.#context.log);
   }
 
   /** Whether a finding has all its damage already. */
@@ -120,7 +94,7 @@ export class Findings {
     endpoint?: string,
   ): boolean {
     const first = this.#all.get(idOf(occurrence));
-    const own = { ...this.#described(occurrence, attempt), cases: [caseId] };
+    const own = { ...described(this.#context, occurrence, attempt), cases: [caseId] };
     const status = this.#statusOf(own);
     // The steps and `again` have to show the damage that is new.
     const rankOf = (one: RecordedFinding): number =>
@@ -180,21 +154,12 @@ export class Findings {
   }
 
   async #place(occurrence: Occurrence, finding: RecordedFinding): Promise<void> {
-    const { rule } = occurrence.violation;
-    const hasOwnError = rule === 'crash' || (isRace(occurrence) && rule === 'error-in-race');
-    const thrown = hasOwnError ? await this.#locator.errorBetween(finding.time, finding.until) : undefined;
-    // The error of a failed call is thrown in the driver's wrapper, and the call has a better place.
-    const isOfCall = occurrence.steps.some(({ call }) => call?.outcome === 'error' || call?.outcome === 'broken');
-    const places = [
-      ...(isOfCall ? [] : (thrown?.places ?? [])),
-      ...(await this.#locator.placesOf(withoutNoise(occurrence))),
-    ];
-    const summary = `${finding.summary}${thrown?.error && rule !== 'crash' && !isOfCall ? `, and the log has an uncaught ${thrown.error}` : ''}`;
+    const parts = await placed(occurrence, finding, this.#locator);
     // Another worker may have added cases meanwhile.
     const { finding: latest } = this.#all.get(finding.id)!;
-    const { group: _, ...placed } = { ...latest, ...diagnose(occurrence, thrown?.error, places), summary, places };
-    const group = groupOf(occurrence, placed);
-    if (this.#isShown(finding.id, occurrence)) this.#record(occurrence, { ...placed, ...(group && { group }) });
+    const { group: _, ...whole } = { ...latest, ...parts };
+    const group = groupOf(occurrence, whole);
+    if (this.#isShown(finding.id, occurrence)) this.#record(occurrence, { ...whole, ...(group && { group }) });
   }
 
   /** One line for each cause. Written operations tell theirs with the verdict of each experiment. */
@@ -212,76 +177,9 @@ export class Findings {
     return this.#context.run.statusOf?.(finding) ?? (finding.onlyWarns ? 'warning' : 'new');
   }
 
-  #described(occurrence: Occurrence, attempt: Attempt & { readonly time: number }): RecordedFinding {
-    const { event, lanes, steps, time, statuses } = attempt;
-    const { violation } = occurrence;
-    const { deployment } = this.#context.run;
-    const shown = violation.rule === 'unrepeated' ? violation.failure : violation;
-    const excuse = hintOf(occurrence);
-    const told = withoutNoise(occurrence);
-    const meaning = { ...diagnose(occurrence), ...forGate(occurrence) };
-    const group = groupOf(occurrence, meaning);
-    const entries: readonly Entry[] = occurrence.subject?.scenario.entries ?? [];
-    const { requests = [] } = occurrence;
-    const hasResponses = entries.some(({ kind }) => kind !== 'call') || requests.some((one) => !one.lacksResponse);
-    const tests = uniq([...entries.filter(isRecordedWrite), ...requests].flatMap(({ test }) => test || []));
-    return {
-      type: 'finding',
-      id: idOf(occurrence),
-      ...meaning,
-      ...(group && { group }),
-      cause: causeOf(violation),
-      cases: [],
-      ...(tests.length > 0 && { tests }),
-      ...(deployment && { deployment }),
-      summary: `${event}: ${summaryOf(occurrence)}`,
-      ...(excuse !== undefined && { excuse }),
-      lanes,
-      steps: condensed(
-        steps,
-        decisiveCalls(told).map(({ step }) => step),
-      ),
-      comparedWith: shown.comparedWith ?? '',
-      differences: differencesIn(told.violation),
-      ...(statuses && hasResponses && { outcomes: outcomesOf(statuses, shown.comparedWith) }),
-      check: ruleOf(violation).check,
-      time,
-      until: this.#context.run.cluster.clock.nowNs() + logDelayMsOf(this.#context) * 1e6,
-      ...(shown.rule === 'crash' && { exit: shown.exit }),
-    };
-  }
-
   #record(occurrence: Occurrence, finding: RecordedFinding): void {
     const { tried } = this.#all.get(finding.id) ?? {};
     this.#all.set(finding.id, { occurrence, finding, tried });
     this.#context.log.record(caseEvents.finding, { ...finding, ...tried });
   }
-}
-
-function forGate(occurrence: Occurrence): Partial<CaseFinding> {
-  const damage = damageOf(occurrence);
-  const pairing = pairingOf(occurrence);
-  return { damage, onlyWarns: !isFailure(occurrence.violation), ...(pairing && { seenIn: [{ ...pairing, damage }] }) };
-}
-
-/** The sound run that a race is compared with, and then the race. */
-function outcomesOf({ found, sound }: NonNullable<Attempt['statuses']>, comparedWith: string | undefined) {
-  const { name, isSerial, statuses } = sound.find((one) => one.name === comparedWith) ?? sound[0]!;
-  const known = (all: typeof found) => all.filter((one) => one !== undefined);
-  return [
-    { name: isSerial ? 'one after the other' : name, statuses: known(statuses) },
-    { name: 'at the same time', statuses: known(found) },
-  ] as const;
-}
-
-/** One finding with the cases and the damage of both. */
-function joined(shown: RecordedFinding, other = shown): RecordedFinding {
-  const both = [shown, other];
-  const seenIn = joinedPairings(both.flatMap((one) => one.seenIn ?? []));
-  return {
-    ...shown,
-    cases: uniq(both.flatMap(({ cases }) => cases)),
-    damage: joinedDamage(both.flatMap(({ damage = [] }) => damage)),
-    ...(seenIn.length > 0 && { seenIn }),
-  };
 }

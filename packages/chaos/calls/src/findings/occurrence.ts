@@ -1,5 +1,5 @@
 import type { Pairing } from '@qflow/core';
-import type { Case } from '../cases/case.ts';
+import type { Attempt, Case } from '../cases/case.ts';
 import { type CallStep, hasCall, type Step } from '../cases/steps.ts';
 import type { Subject } from '../cases/subject.ts';
 import type { RuleName, Violation } from '../cases/violation.ts';
@@ -19,6 +19,16 @@ export interface Occurrence<Rule extends RuleName = RuleName>
   /** In its place: the commit after which a hold has shown it, while none after the read before that has. */
   readonly earlyCommit?: CallStep | undefined;
 }
+
+export const occurrenceOf = (
+  one: Omit<Occurrence, 'violation' | 'steps'>,
+  { steps }: Attempt,
+  violation: Violation,
+): Occurrence => ({
+  ...one,
+  steps,
+  violation,
+});
 
 export const isRace = ({ requests = [] }: Pick<Occurrence, 'requests'>): boolean => requests.length > 1;
 

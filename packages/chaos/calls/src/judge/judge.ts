@@ -47,17 +47,18 @@ const oracles: { readonly [Name in OracleName]: (record: Judging<Name>) => reado
   symptoms: ({ seen }) => seen,
 };
 
-/** Gets each record. Only the program that renews the corpus subscribes. */
+/** Gets each record with its violations. Only `tests/corpus/collect.mjs` subscribes. */
 const records = channel('qflow-chaos:record');
 
 export const graderOf = (grounds: Grounds, roles: Roles = {}): Grader => new Grader(grounds, roles, excuseOfDifference);
 
 export function judge(record: CaseRecord): readonly Violation[] {
-  records.publish(record);
   const graderFor = (grounds: Grounds): Grader => graderOf(grounds, record.roles);
   const judging = { ...record, graderFor, declared: graderFor({ after: 'fault', outcomes: [] }) };
   const oracle = oracles[record.of] as (record: Judging) => readonly Violation[];
-  return oracle(judging).map((violation) => excused(violation, judging));
+  const violations = oracle(judging).map((violation) => excused(violation, judging));
+  records.publish({ record, violations });
+  return violations;
 }
 
 /** The violations among what a kind has seen. It passes `false` or `undefined` for each symptom that is absent. */

@@ -4,7 +4,7 @@ import { callSteps, requestStep, responseStep, type Step } from '../cases/steps.
 import type { Violation } from '../cases/violation.ts';
 import { isError } from '../instruments/effects/status.ts';
 import { alone, type Entry, exchangeOf, NotServed } from '../instruments/harness/entry.ts';
-import { entryIn } from '../instruments/harness/sampler.ts';
+import { entryIn } from '../instruments/harness/reference.ts';
 import { brief, type Call } from '../instruments/trace/call.ts';
 import { WAITS } from '../instruments/trace/waits.ts';
 import { judgeSymptoms } from '../judge/judge.ts';

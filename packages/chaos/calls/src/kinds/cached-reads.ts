@@ -4,7 +4,7 @@ import type { CachedRead } from '../cases/subject.ts';
 import { type Fact, factOfRead } from '../instruments/effects/facts.ts';
 import type { Scenario } from '../instruments/harness/entry.ts';
 import type { Execution } from '../instruments/harness/execution.ts';
-import { callsOf, entryIn } from '../instruments/harness/sampler.ts';
+import { callsOf, entryIn } from '../instruments/harness/reference.ts';
 import { isCommit, keysChangedBy } from '../instruments/trace/caches.ts';
 import { brief, type Call } from '../instruments/trace/call.ts';
 import { judge } from '../judge/judge.ts';

@@ -1,5 +1,5 @@
 import { type CaseSpec, priorityOf } from '../cases/case.ts';
-import { callsOf, entryIn } from '../instruments/harness/sampler.ts';
+import { callsOf, entryIn } from '../instruments/harness/reference.ts';
 import { isOneOf } from '../instruments/trace/call.ts';
 import { judge } from '../judge/judge.ts';
 import { callFaults } from './call-faults.ts';

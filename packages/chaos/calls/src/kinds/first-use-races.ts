@@ -1,7 +1,7 @@
 import { priorityOf } from '../cases/case.ts';
 import type { Pair } from '../cases/subject.ts';
 import { nameOfFact } from '../instruments/effects/facts.ts';
-import { entryIn } from '../instruments/harness/sampler.ts';
+import { entryIn } from '../instruments/harness/reference.ts';
 import { isOneOf } from '../instruments/trace/call.ts';
 import { judged } from './attempts/judged.ts';
 import type { Kind } from './kind.ts';

@@ -9,7 +9,7 @@ import type { RowEdit } from '@qflow/protocols/readers';
 import type { UsedRow } from '../cases/data.ts';
 import { isIdColumn } from '../instruments/effects/facts.ts';
 import { isNamedRule } from '../instruments/effects/guesses.ts';
-import { callsOf, firstSampleOf } from '../instruments/harness/sampler.ts';
+import { callsOf, firstSampleOf } from '../instruments/harness/reference.ts';
 import { type Call, isAmong } from '../instruments/trace/call.ts';
 import { specsOfChanged, uncheckedDuplicateOf } from './changed-races.ts';
 import type { Kind } from './kind.ts';

@@ -1,6 +1,6 @@
 import type { Attempt } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
-import { entryIn } from '../instruments/harness/sampler.ts';
+import { entryIn } from '../instruments/harness/reference.ts';
 import { WAITS } from '../instruments/trace/waits.ts';
 import type { Context } from './attempts/context.ts';
 import { requestOf } from './attempts/request.ts';

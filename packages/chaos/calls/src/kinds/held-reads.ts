@@ -3,7 +3,7 @@ import { nameOfCall } from '../cases/case-id.ts';
 import { type Fact, factOfRead } from '../instruments/effects/facts.ts';
 import { Masks } from '../instruments/effects/masks.ts';
 import type { Reply, Scenario } from '../instruments/harness/entry.ts';
-import { entryIn } from '../instruments/harness/sampler.ts';
+import { entryIn } from '../instruments/harness/reference.ts';
 import { sendIntoTrap } from '../instruments/harness/trapped.ts';
 import { brief, type Call, closingCallIn, queriesOf } from '../instruments/trace/call.ts';
 import { WAITS } from '../instruments/trace/waits.ts';

@@ -1,6 +1,6 @@
 import type { Pair } from '../cases/subject.ts';
 import { isJob } from '../instruments/harness/profile.ts';
-import { callsOf } from '../instruments/harness/sampler.ts';
+import { callsOf } from '../instruments/harness/reference.ts';
 import type { Context } from './attempts/context.ts';
 import type { Kind } from './kind.ts';
 import { learnPairs, type RaceSpec, specsOfPairs } from './pair-races.ts';

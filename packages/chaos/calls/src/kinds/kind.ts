@@ -73,7 +73,9 @@ export type AtCall<More = object> = CaseSpec & { readonly point: Call } & Readon
 /** Learns what a kind needs, and gives its specs with the means to run each. */
 export async function casesOf<Given>(kind: Kind<CaseSpec, object, Given>, context: Given, outline: Outline) {
   const known = (await kind.learn?.(context)) ?? {};
-  return kind.plan({ ...outline, ...known }).map((spec) => ({ spec, open: () => kind.caseOf(spec, context, known) }));
+  return kind
+    .plan({ ...outline, ...known })
+    .map((spec) => ({ kind: kind.name, spec, open: () => kind.caseOf(spec, context, known) }));
 }
 
 export type Candidate = Awaited<ReturnType<typeof casesOf>>[number];

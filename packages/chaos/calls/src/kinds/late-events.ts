@@ -1,7 +1,8 @@
 import type { CaseSpec } from '../cases/case.ts';
 import { areEqual } from '../instruments/effects/compare.ts';
 import { isSent } from '../instruments/effects/roles.ts';
-import { callsOf, type Reference, replyIn } from '../instruments/harness/sampler.ts';
+import type { Reference } from '../instruments/harness/reference.ts';
+import { callsOf, replyIn } from '../instruments/harness/reference.ts';
 import type { Context } from './attempts/context.ts';
 import { caseRequest } from './attempts/request.ts';
 import { tentatively } from './attempts/tentatively.ts';

@@ -12,7 +12,7 @@ import { type Fact, isIdColumn, STEP } from '../instruments/effects/facts.ts';
 import { isNamedLimit, isNamedNote } from '../instruments/effects/guesses.ts';
 import { spellingOf } from '../instruments/effects/names.ts';
 import { isStamp } from '../instruments/effects/noise.ts';
-import { callsOf, firstSampleOf } from '../instruments/harness/sampler.ts';
+import { callsOf, firstSampleOf } from '../instruments/harness/reference.ts';
 import { type Call, isAmong, isSameTable } from '../instruments/trace/call.ts';
 import { type Context, once } from './attempts/context.ts';
 import { specsOfChanged, uncheckedDuplicateOf } from './changed-races.ts';

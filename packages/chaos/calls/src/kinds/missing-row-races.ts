@@ -9,7 +9,7 @@
  */
 import type { UsedRow } from '../cases/data.ts';
 import { type Entry, type Origin, redeliveryOf } from '../instruments/harness/entry.ts';
-import { callsOf, entryIn } from '../instruments/harness/sampler.ts';
+import { callsOf, entryIn } from '../instruments/harness/reference.ts';
 import { type Call, isAmong } from '../instruments/trace/call.ts';
 import type { Context } from './attempts/context.ts';
 import { specsOfChanged } from './changed-races.ts';

@@ -3,7 +3,7 @@ import type { Attempt } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import type { TwoItems } from '../cases/subject.ts';
 import type { Reply } from '../instruments/harness/entry.ts';
-import { callsOf } from '../instruments/harness/sampler.ts';
+import { callsOf } from '../instruments/harness/reference.ts';
 import { sendIntoTrap } from '../instruments/harness/trapped.ts';
 import { brief, type Call, closingCallIn, commonTo, hasData } from '../instruments/trace/call.ts';
 import { WAITS } from '../instruments/trace/waits.ts';

@@ -1,7 +1,7 @@
 import { type Attempt, NOTHING } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import { firstWorkOf } from '../instruments/harness/deferral.ts';
-import { callsOf, entryIn } from '../instruments/harness/sampler.ts';
+import { callsOf, entryIn } from '../instruments/harness/reference.ts';
 import { sendIntoTrap } from '../instruments/harness/trapped.ts';
 import { brief, type Call, hasData, keyOf } from '../instruments/trace/call.ts';
 import { WAITS } from '../instruments/trace/waits.ts';
@@ -129,8 +129,7 @@ async function attemptOf(context: Context, { point, holdsMs, ticksMs }: Overlap)
   const { execution, steps, againMs } = run;
   // A timer that takes no work twice is sound. A queue that has given no second delivery has tested nothing.
   const isSkipped = againMs === undefined && ticksMs === 0;
-  if (isSkipped)
-    context.log.miss(`a second delivery after "${brief(point)}"`, 'the queue gave none during that hold');
+  if (isSkipped) context.log.miss(`a second delivery after "${brief(point)}"`, 'the queue gave none during that hold');
   const look = async () =>
     judged(context, {
       of: 'overlap',

@@ -4,7 +4,7 @@ import { priorityOf } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import type { Pair } from '../cases/subject.ts';
 import { NotServed } from '../instruments/harness/entry.ts';
-import { callsOf } from '../instruments/harness/sampler.ts';
+import { callsOf } from '../instruments/harness/reference.ts';
 import { brief, type Call } from '../instruments/trace/call.ts';
 import { type Context, once } from './attempts/context.ts';
 import type { AtCall, Kind } from './kind.ts';

@@ -1,6 +1,6 @@
 import type { Attempt, CaseSpec } from '../cases/case.ts';
 import { isRetried } from '../instruments/harness/entry.ts';
-import { entryIn } from '../instruments/harness/sampler.ts';
+import { entryIn } from '../instruments/harness/reference.ts';
 import { judged } from './attempts/judged.ts';
 import { requestOf } from './attempts/request.ts';
 import { quotaOfFaults } from './call-faults.ts';

@@ -4,7 +4,7 @@ import { callSteps, requestStep, responseStep } from '../cases/steps.ts';
 import type { Violation } from '../cases/violation.ts';
 import { alone, type TracedEvent } from '../instruments/harness/entry.ts';
 import type { Execution } from '../instruments/harness/execution.ts';
-import { entryIn, firstSampleOf, replyIn, traceIn } from '../instruments/harness/sampler.ts';
+import { entryIn, firstSampleOf, replyIn, traceIn } from '../instruments/harness/reference.ts';
 import { withTiming } from '../instruments/harness/timing.ts';
 import { isCommit } from '../instruments/trace/caches.ts';
 import { type Call, hasData, isAmong, isOneOf } from '../instruments/trace/call.ts';

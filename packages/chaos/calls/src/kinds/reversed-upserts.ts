@@ -1,7 +1,7 @@
 import { KEYLESS } from '@qflow/protocols/readers';
 import { nameOfCall } from '../cases/case-id.ts';
 import type { Execution } from '../instruments/harness/execution.ts';
-import { firstSampleOf } from '../instruments/harness/sampler.ts';
+import { firstSampleOf } from '../instruments/harness/reference.ts';
 import { isSameTable } from '../instruments/trace/call.ts';
 import type { Context } from './attempts/context.ts';
 import {

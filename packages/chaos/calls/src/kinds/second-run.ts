@@ -1,6 +1,6 @@
 import type { Attempt, CaseSpec } from '../cases/case.ts';
 import { isSent } from '../instruments/effects/roles.ts';
-import { entryIn, firstSampleOf } from '../instruments/harness/sampler.ts';
+import { entryIn, firstSampleOf } from '../instruments/harness/reference.ts';
 import type { Context } from './attempts/context.ts';
 import { judged } from './attempts/judged.ts';
 import { requestOf } from './attempts/request.ts';

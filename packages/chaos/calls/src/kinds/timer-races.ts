@@ -2,7 +2,7 @@ import { isNonEmpty } from '@qflow/core';
 import { type Attempt, priorityOf } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import type { Execution } from '../instruments/harness/execution.ts';
-import { callsOf, entryIn } from '../instruments/harness/sampler.ts';
+import { callsOf, entryIn } from '../instruments/harness/reference.ts';
 import { sendIntoTrap } from '../instruments/harness/trapped.ts';
 import { brief, type Call, hasData } from '../instruments/trace/call.ts';
 import { meets, type Timer } from '../instruments/trace/timers.ts';

@@ -3,7 +3,7 @@ import { traitsOf } from '@qflow/protocols';
 import type { Attempt } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import { NotServed } from '../instruments/harness/entry.ts';
-import { callsOf, entryIn } from '../instruments/harness/sampler.ts';
+import { callsOf, entryIn } from '../instruments/harness/reference.ts';
 import { type Call, hasData, keyOf } from '../instruments/trace/call.ts';
 import { isTurn } from '../instruments/trace/unscheduled.ts';
 import { WAITS } from '../instruments/trace/waits.ts';

@@ -1,7 +1,7 @@
 import type { CaseSpec } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
 import { callSteps, requestStep, responseStep } from '../cases/steps.ts';
-import { callsOf, firstSampleOf } from '../instruments/harness/sampler.ts';
+import { callsOf, firstSampleOf } from '../instruments/harness/reference.ts';
 import type { ForeignKey } from '../instruments/state/stores.ts';
 import { type Call, countOf, isAmong, isSameTable, keyOf } from '../instruments/trace/call.ts';
 import { firstLocksIn, transactionsIn } from '../instruments/trace/locks.ts';

@@ -1,7 +1,7 @@
 import type { RowLock } from '@qflow/protocols/readers';
 import type { Attempt } from '../cases/case.ts';
 import { nameOfCall } from '../cases/case-id.ts';
-import { callsOf, entryIn, firstSampleOf } from '../instruments/harness/sampler.ts';
+import { callsOf, entryIn, firstSampleOf } from '../instruments/harness/reference.ts';
 import { type Call, isSameTable } from '../instruments/trace/call.ts';
 import { followedUp } from '../judge/judge.ts';
 import type { Context } from './attempts/context.ts';

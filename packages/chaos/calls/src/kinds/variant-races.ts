@@ -3,7 +3,7 @@ import type { Pair } from '../cases/subject.ts';
 import { type Fact, nameOfFact, STEP } from '../instruments/effects/facts.ts';
 import { alone } from '../instruments/harness/entry.ts';
 import { isJob } from '../instruments/harness/profile.ts';
-import { callsOf, entryIn, firstSampleOf } from '../instruments/harness/sampler.ts';
+import { callsOf, entryIn, firstSampleOf } from '../instruments/harness/reference.ts';
 import { isStartedByRun } from '../instruments/state/dependencies.ts';
 import type { Change } from '../instruments/state/stores.ts';
 import { hasData } from '../instruments/trace/call.ts';

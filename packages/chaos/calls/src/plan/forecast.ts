@@ -1,5 +1,5 @@
 import type { Application } from '@qflow/systems';
-import type { Sample } from '../instruments/harness/sampler.ts';
+import type { Sample } from '../instruments/harness/reference.ts';
 import { kinds } from '../kinds/catalogue.ts';
 import { type Outline, outlineOf, type Suite } from '../kinds/kind.ts';
 import type { PairOutline } from '../kinds/races/holds.ts';

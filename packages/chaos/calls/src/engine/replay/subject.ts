@@ -1,7 +1,7 @@
 import { groupsOf } from '@qflow/core';
 import type { FollowUp, Pair, Subject, TwoItems } from '../../cases/subject.ts';
 import { alone, type Entry, NotServed, type Read } from '../../instruments/harness/entry.ts';
-import { callsOf } from '../../instruments/harness/sampler.ts';
+import { callsOf } from '../../instruments/harness/reference.ts';
 import { hasData, queriesOf } from '../../instruments/trace/call.ts';
 import type { Outline } from '../../kinds/kind.ts';
 import { type Exchange, isSuccess, type Write } from '../../plan/model/exchange.ts';

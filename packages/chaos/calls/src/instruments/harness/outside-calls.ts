@@ -2,6 +2,7 @@ import type { CaseRun } from '@qflow/core';
 import { type Explained, explainMiss, type Outside } from '@qflow/outside';
 import { type Application, explainUnnamed, recordWarnings, unnamedIn, warningsOf, whyUnguarded } from '@qflow/systems';
 import { firstNodeOf } from '../settings.ts';
+import { unlessInternal } from './internal-error.ts';
 
 const SCAN = { everyMs: 50, share: 0.05 };
 
@@ -40,12 +41,15 @@ export class OutsideCalls {
     this.#outside?.setRecording(true);
     await egress?.pass?.(true);
     const over = new AbortController();
-    if (this.#application.requests.outside === undefined) this.#scan(over.signal).catch(() => undefined);
+    const scanning = this.#application.requests.outside === undefined ? this.#scan(over.signal) : undefined;
+    let scanError: unknown;
+    scanning?.catch((thrown) => (scanError = thrown));
     const result = await runTests().finally(() => {
       this.#outside?.setRecording(false);
       over.abort();
       return egress?.pass?.(false);
     });
+    unlessInternal(scanError);
     await this.warn();
     const why = await whyUnguarded(this.#application, this.#run.cluster);
     if (why !== null) throw new Error(why);

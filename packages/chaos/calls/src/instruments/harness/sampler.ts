@@ -11,8 +11,6 @@ import { probeReads, probeSequences } from './mask-probes.ts';
 import { readsOf } from './reads.ts';
 import { firstSampleOf, mirrorOf, type Reference, type Sample } from './reference.ts';
 
-export { callsOf, entryIn, firstSampleOf, type Reference, replyIn, type Sample, traceIn } from './reference.ts';
-
 /** A pool may still hold connections that an earlier case has broken. */
 const TRIES = 3;
 

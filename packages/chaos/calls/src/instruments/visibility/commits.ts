@@ -1,6 +1,8 @@
 import { groupsOf } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
-import { callsOf, type Reference, type Sampling } from '../harness/sampler.ts';
+import type { Reference } from '../harness/reference.ts';
+import { callsOf } from '../harness/reference.ts';
+import type { Sampling } from '../harness/sampler.ts';
 import { untilTrapped } from '../harness/trapped.ts';
 import type { Change } from '../state/stores.ts';
 import { type Call, keyOf } from '../trace/call.ts';

@@ -1,6 +1,7 @@
 import { Execution } from '../harness/execution.ts';
 import type { Instruments } from '../harness/instruments.ts';
-import { callsOf, entryIn, type Reference } from '../harness/sampler.ts';
+import type { Reference } from '../harness/reference.ts';
+import { callsOf, entryIn } from '../harness/reference.ts';
 import { brief, type Call, isSameTable, keyOf } from '../trace/call.ts';
 import { WAITS } from '../trace/waits.ts';
 import type { Unseen } from './unseen.ts';

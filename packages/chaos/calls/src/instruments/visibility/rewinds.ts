@@ -1,7 +1,9 @@
 import { areEqual, storedIn } from '../effects/compare.ts';
 import { nameOfFact } from '../effects/facts.ts';
 import type { Execution } from '../harness/execution.ts';
-import { callsOf, type Reference, replyIn, type Sampler, traceIn } from '../harness/sampler.ts';
+import type { Reference } from '../harness/reference.ts';
+import { callsOf, replyIn, traceIn } from '../harness/reference.ts';
+import type { Sampler } from '../harness/sampler.ts';
 import { hasData, isOneOf } from '../trace/call.ts';
 
 /**

@@ -1,5 +1,6 @@
 import type { Instruments } from '../harness/instruments.ts';
-import { callsOf, type Reference } from '../harness/sampler.ts';
+import type { Reference } from '../harness/reference.ts';
+import { callsOf } from '../harness/reference.ts';
 import { brief, type Call, keyOf } from '../trace/call.ts';
 import { meets } from '../trace/timers.ts';
 import { WAITS } from '../trace/waits.ts';

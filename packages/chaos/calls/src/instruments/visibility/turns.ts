@@ -1,7 +1,9 @@
 import { areEqual, isRead } from '../effects/compare.ts';
 import type { Line } from '../effects/masks.ts';
 import type { Scenario } from '../harness/entry.ts';
-import { type Reference, type Sampling, traceIn } from '../harness/sampler.ts';
+import type { Reference } from '../harness/reference.ts';
+import { traceIn } from '../harness/reference.ts';
+import type { Sampling } from '../harness/sampler.ts';
 import type { Call } from '../trace/call.ts';
 import { WAITS } from '../trace/waits.ts';
 import type { Unseen } from './unseen.ts';

@@ -1,6 +1,8 @@
 import type { Subject } from '../../cases/subject.ts';
 import { getOrInsert } from '../../instruments/get-or-insert.ts';
-import { entryIn, type Reference, type Sampling } from '../../instruments/harness/sampler.ts';
+import type { Reference } from '../../instruments/harness/reference.ts';
+import { entryIn } from '../../instruments/harness/reference.ts';
+import type { Sampling } from '../../instruments/harness/sampler.ts';
 import type { Timer } from '../../instruments/trace/timers.ts';
 import type { Budget } from './budget.ts';
 import type { Verifier } from './verifier.ts';

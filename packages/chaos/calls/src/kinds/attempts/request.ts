@@ -1,6 +1,6 @@
 import { type CaseRequest, NOTHING } from '../../cases/case.ts';
 import { isRecordedWrite, pathOf, type Scenario } from '../../instruments/harness/entry.ts';
-import { callsOf } from '../../instruments/harness/sampler.ts';
+import { callsOf } from '../../instruments/harness/reference.ts';
 import { sendIntoTrap } from '../../instruments/harness/trapped.ts';
 import type { Call } from '../../instruments/trace/call.ts';
 import type { Context } from './context.ts';

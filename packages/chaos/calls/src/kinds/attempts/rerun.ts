@@ -1,6 +1,7 @@
 import type { Attempt, Rerun, RerunOptions } from '../../cases/case.ts';
 import type { Execution } from '../../instruments/harness/execution.ts';
-import { firstSampleOf, type Reference } from '../../instruments/harness/sampler.ts';
+import type { Reference } from '../../instruments/harness/reference.ts';
+import { firstSampleOf } from '../../instruments/harness/reference.ts';
 import type { Context } from './context.ts';
 import { graderIn } from './judged.ts';
 import { tentatively } from './tentatively.ts';

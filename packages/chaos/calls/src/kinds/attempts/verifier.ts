@@ -4,7 +4,9 @@ import { causeOf, compared, storedDifferences, type Violation } from '../../case
 import { rules } from '../../findings/rules/catalogue.ts';
 import { storedIn } from '../../instruments/effects/compare.ts';
 import { exchangeOf, NotServed } from '../../instruments/harness/entry.ts';
-import { callsOf, type Reference, type Sampling } from '../../instruments/harness/sampler.ts';
+import type { Reference } from '../../instruments/harness/reference.ts';
+import { callsOf } from '../../instruments/harness/reference.ts';
+import type { Sampling } from '../../instruments/harness/sampler.ts';
 import { meets } from '../../instruments/trace/timers.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
 import { judgeSymptoms } from '../../judge/judge.ts';

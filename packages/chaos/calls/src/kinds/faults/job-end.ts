@@ -1,7 +1,7 @@
 import { fieldsOf } from '../../instruments/effects/fields.ts';
 import type { Execution } from '../../instruments/harness/execution.ts';
 import { isJob } from '../../instruments/harness/profile.ts';
-import { callsOf, entryIn, replyIn } from '../../instruments/harness/sampler.ts';
+import { callsOf, entryIn, replyIn } from '../../instruments/harness/reference.ts';
 import { untilTrapped } from '../../instruments/harness/trapped.ts';
 import type { Call } from '../../instruments/trace/call.ts';
 import { sees } from '../../instruments/trace/timers.ts';

@@ -1,6 +1,6 @@
 import type { Attempt, Case } from '../../cases/case.ts';
 import { isRetried, redeliveryOf } from '../../instruments/harness/entry.ts';
-import { callsOf, entryIn, replyIn } from '../../instruments/harness/sampler.ts';
+import { callsOf, entryIn, replyIn } from '../../instruments/harness/reference.ts';
 import { type Call, commonTo, isOneOf } from '../../instruments/trace/call.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
 import type { Grader } from '../../judge/grader.ts';

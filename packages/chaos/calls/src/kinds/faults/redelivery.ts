@@ -2,7 +2,7 @@ import type { Step } from '../../cases/steps.ts';
 import type { Line } from '../../instruments/effects/masks.ts';
 import { redeliveryOf } from '../../instruments/harness/entry.ts';
 import type { Execution } from '../../instruments/harness/execution.ts';
-import { callsOf } from '../../instruments/harness/sampler.ts';
+import { callsOf } from '../../instruments/harness/reference.ts';
 import { endOf } from '../../judge/record.ts';
 import type { Context } from '../attempts/context.ts';
 import { judged } from '../attempts/judged.ts';

@@ -2,7 +2,7 @@ import type { Attempt } from '../../cases/case.ts';
 import { callSteps, requestStep, type Step } from '../../cases/steps.ts';
 import { isSent } from '../../instruments/effects/roles.ts';
 import { isRecordedWrite, type Reply } from '../../instruments/harness/entry.ts';
-import { callsOf, entryIn, firstSampleOf } from '../../instruments/harness/sampler.ts';
+import { callsOf, entryIn, firstSampleOf } from '../../instruments/harness/reference.ts';
 import { sendIntoTrap } from '../../instruments/harness/trapped.ts';
 import { brief, type Call, countOf, hasData } from '../../instruments/trace/call.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';

@@ -7,7 +7,7 @@ import type { Fact } from '../../instruments/effects/facts.ts';
 import { isLease, isQueued, isSent, isWrittenBy } from '../../instruments/effects/roles.ts';
 import { type Reply, redeliveryOf } from '../../instruments/harness/entry.ts';
 import type { Execution } from '../../instruments/harness/execution.ts';
-import { firstSampleOf } from '../../instruments/harness/sampler.ts';
+import { firstSampleOf } from '../../instruments/harness/reference.ts';
 import type { Call } from '../../instruments/trace/call.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
 import { followedUp, judge, judgeSymptoms } from '../../judge/judge.ts';

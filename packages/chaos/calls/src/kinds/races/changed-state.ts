@@ -8,7 +8,7 @@ import type { RowEdit } from '@qflow/protocols/readers';
 import type { Case } from '../../cases/case.ts';
 import type { Data } from '../../cases/data.ts';
 import type { Entry, Origin } from '../../instruments/harness/entry.ts';
-import { entryIn, firstSampleOf, traceIn } from '../../instruments/harness/sampler.ts';
+import { entryIn, firstSampleOf, traceIn } from '../../instruments/harness/reference.ts';
 import { type Call, isAmong } from '../../instruments/trace/call.ts';
 import { type Context, once } from '../attempts/context.ts';
 import { tentatively } from '../attempts/tentatively.ts';

@@ -1,7 +1,8 @@
 import type { Pair } from '../../cases/subject.ts';
 import { firstWorkOf, type Gate, gatesOf } from '../../instruments/harness/deferral.ts';
 import type { Profile } from '../../instruments/harness/profile.ts';
-import type { Reference, Sample, Sampling } from '../../instruments/harness/sampler.ts';
+import type { Reference, Sample } from '../../instruments/harness/reference.ts';
+import type { Sampling } from '../../instruments/harness/sampler.ts';
 import { type Call, keyOf } from '../../instruments/trace/call.ts';
 
 /** Runs in which both requests have ended before the job of the first begins. */

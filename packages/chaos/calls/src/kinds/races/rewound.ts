@@ -2,7 +2,8 @@ import { traitsOf } from '@qflow/protocols';
 import { type Attempt, NOTHING } from '../../cases/case.ts';
 import type { Execution } from '../../instruments/harness/execution.ts';
 import { unlessInternal } from '../../instruments/harness/internal-error.ts';
-import type { Reference, Sampling } from '../../instruments/harness/sampler.ts';
+import type { Reference } from '../../instruments/harness/reference.ts';
+import type { Sampling } from '../../instruments/harness/sampler.ts';
 import { Timeline } from '../../instruments/rewind/timeline.ts';
 import { repeatAfterRewind } from '../../instruments/visibility/rewinds.ts';
 

@@ -1,7 +1,7 @@
 import type { Attempt, Case } from '../../cases/case.ts';
 import { getOrInsert } from '../../instruments/get-or-insert.ts';
 import { NotServed } from '../../instruments/harness/entry.ts';
-import { firstSampleOf } from '../../instruments/harness/sampler.ts';
+import { firstSampleOf } from '../../instruments/harness/reference.ts';
 import { withTiming } from '../../instruments/harness/timing.ts';
 import { isFailure } from '../../judge/levels.ts';
 import type { Context } from '../attempts/context.ts';

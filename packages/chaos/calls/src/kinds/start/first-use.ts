@@ -4,15 +4,9 @@ import type { Attempt, Case, CaseSpec } from '../../cases/case.ts';
 import type { Violation } from '../../cases/violation.ts';
 import { type Fact, nameOfFact } from '../../instruments/effects/facts.ts';
 import { alone, type Entry } from '../../instruments/harness/entry.ts';
-import {
-  callsOf,
-  entryIn,
-  firstSampleOf,
-  type Reference,
-  replyIn,
-  type Sampler,
-  traceIn,
-} from '../../instruments/harness/sampler.ts';
+import type { Reference } from '../../instruments/harness/reference.ts';
+import { callsOf, entryIn, firstSampleOf, replyIn, traceIn } from '../../instruments/harness/reference.ts';
+import type { Sampler } from '../../instruments/harness/sampler.ts';
 import { brief, type Call, hasData, isOneOf, isSame } from '../../instruments/trace/call.ts';
 import { quotaOfStarts, WHOLE_START } from '../attempts/budget.ts';
 import { type Context, once } from '../attempts/context.ts';

@@ -8,7 +8,7 @@ import { itemOrigin, newUse, prepare } from '../../engine/origins/item.ts';
 import { abilitiesOfServer } from '../../engine/source.ts';
 import { alone, type Reply } from '../../instruments/harness/entry.ts';
 import { type Instruments, observing, openStores } from '../../instruments/harness/instruments.ts';
-import { callsOf, replyIn } from '../../instruments/harness/sampler.ts';
+import { callsOf, replyIn } from '../../instruments/harness/reference.ts';
 import { trafficOf } from '../../instruments/state/dependencies.ts';
 import { meets } from '../../instruments/trace/timers.ts';
 import { IDLE_STORES_EVENT, idleStoresOf } from '../../instruments/visibility/idle-stores.ts';
