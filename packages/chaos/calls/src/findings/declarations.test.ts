@@ -6,7 +6,7 @@ const repeats: Handler = async ({ db, value }) =>
   void (await retried(() => db.create('/charges', { reference: value })));
 
 const releases: Handler = async (request) => {
-  const id = await request.db.create('/charges', {});
+  const id = await request.db.create('/charges', { cents: 10 });
   await charge(request).catch(async (thrown) => {
     await request.db.create('/releases', { charge_id: id });
     throw thrown;

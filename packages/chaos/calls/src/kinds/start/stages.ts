@@ -1,4 +1,5 @@
 import type { Instruments } from '../../instruments/harness/instruments.ts';
+import { unlessInternal } from '../../instruments/harness/internal-error.ts';
 import { firstStartOf, processesOf } from '../../instruments/settings.ts';
 import type { Call } from '../../instruments/trace/call.ts';
 import { unscheduledIn } from '../../instruments/trace/unscheduled.ts';
@@ -95,12 +96,12 @@ function secondOf({ run: { cluster }, recorder }: Instruments, first: Stage): St
 /** Starts a stage, and does not wait for it. */
 export function launch({ recorder, run }: Instruments, stage: Stage, isUntimed = false) {
   const exits = run.exits().length;
-  let error: string | undefined;
+  let error: Error | undefined;
   let isOver = false;
   const ended = stage
     .start(isUntimed)
     .catch((thrown: Error) => {
-      error = thrown.message;
+      error = thrown;
     })
     .finally(() => {
       isOver = true;
@@ -114,9 +115,10 @@ export function launch({ recorder, run }: Instruments, stage: Stage, isUntimed =
       const isLate = !isOver;
       if (isLate) await stage.kill();
       await ended;
+      unlessInternal(error);
       if (isLate) return `${stage.name} did not end within ${Math.round(withinMs / 1_000)} s`;
       const exit = run.exits()[exits];
-      return error ?? stage.exit?.() ?? (exit && `${exit.event.node} exited by itself: ${exit.how}`);
+      return error?.message ?? stage.exit?.() ?? (exit && `${exit.event.node} exited by itself: ${exit.how}`);
     },
   };
 }
