@@ -22,7 +22,8 @@ subscribe('qflow-chaos:case-ends', ({ name, outcome }) => {
   if (kind === undefined) return;
   // A simulated application runs inside its test, whose suite has the bug and its twin. A real one has endpoints of its own.
   const test = globalThis.__vitest_worker__?.current;
-  const source = test ? test.suite?.name : subject?.name;
+  const hasTwin = test?.suite?.tasks.some((one) => /\btwin\b/.test(one.name));
+  const source = test ? hasTwin && test.suite.name : subject?.name;
   const verdictOf = ({ record, violations }) =>
     [record.of, ...violations.map(({ rule, excuse }) => [rule, excuse])].join(' ');
   const distinct = [...new Map(looks.map((look) => [verdictOf(look), look.record]))];

@@ -185,6 +185,12 @@ better-auth:
     reason: >-
       leaveOrganization in plugins/organization/routes/crud-members.mjs counts the owners without a lock, so the last
       two both leave.
+  serial-order-a6bcd462:
+    endpoint: POST /api/auth/organization/leave
+    label: harmless
+    reason: >-
+      leaveOrganization in plugins/organization/routes/crud-members.mjs returns the deleted member to both clicks, which
+      grants nothing.
   clean-responses-ac74edd6:
     endpoint: POST /api/auth/organization/create
     label: worth fixing

@@ -9,12 +9,12 @@ import { uuidsIn } from './generated.ts';
 
 export const isNumber = (text = ''): boolean => /^-?\d+(\.\d+)?$/.test(text);
 
-/** The numbers in the key of a row, and those in its foreign keys. */
+/** The numbers in the key of a row, and the values of its foreign keys. */
 export function keysOf(change: Change): readonly string[] {
   const { key, references = [] } = change;
   const own = key.startsWith(KEYLESS) || uuidsIn(key).length > 0 ? [] : (key.match(/\b\d+\b/g) ?? []);
   const row = references.length > 0 ? jsonIn(lastRowOf(change)) : undefined;
-  return [...own, ...references.map((column) => String(row?.[column])).filter(isNumber)];
+  return [...own, ...references.flatMap((column) => row?.[column] ?? []).map(String)];
 }
 
 /** The numbers that are left once each key has taken one. So `{id: 1, quantity: 1}` keeps its quantity. */

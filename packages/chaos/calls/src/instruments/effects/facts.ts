@@ -27,7 +27,7 @@ export interface Fact extends RowTraits {
   readonly fields: Fields;
   /** The whole of a changed or removed row, as it was. */
   readonly before?: Fields;
-  /** The numbers in its key and in its foreign keys. */
+  /** The numbers in its key, and the values of its foreign keys. */
   readonly keys?: readonly string[];
   readonly spellings?: ReturnType<typeof spellingsIn>;
   /** Of a read: the tables and keys that it has queried. */

@@ -23,6 +23,8 @@ import { haveOwnCodes } from './own-codes.ts';
 /** A shorter text may stand in a page by chance. */
 const LEAST_IN_PAGE = 8;
 
+type Sound = Pick<Expected, 'requests' | 'endings'>;
+
 const writesOf = (fact: Fact, { calls = [] }: Ending, counts = (_: Call) => true): number =>
   calls.filter((call) => call.kind === 'write' && isWrittenBy(fact, call) && counts(call)).length;
 
@@ -37,25 +39,29 @@ function isEdit({ fact }: Line): boolean {
   return fact.kind === 'added' && (isSent(fact) || amountsIn(fact).length > 0);
 }
 
-export const handsOutData = (race: Ending, { requests, endings }: Pick<Expected, 'requests' | 'endings'>): boolean =>
-  race.replies.some((reply) => reply?.hasToken) || haveOwnCodes(race, endings) || returnsDeletedRow(race, requests);
+export const handsOutData = (race: Ending, sound: Sound): boolean =>
+  race.replies.some((reply) => reply?.hasToken) || haveOwnCodes(race, sound.endings) || returnsDeletedRow(race, sound);
 
-/** Whether both callers have got the content of a row that the race deletes. */
-function returnsDeletedRow({ replies, responses, lines }: Ending, requests: Expected['requests']): boolean {
+const valuesOf = ({ fields }: Fact): readonly string[] =>
+  [...fields].flatMap(([path, values]) => (path === STATUS ? [] : values));
+
+/** Whether both callers have got the content of a row that the race deletes. A value that reads show without that row is not its content. */
+function returnsDeletedRow({ replies, responses, lines }: Ending, { requests, endings }: Sound): boolean {
   const sent = replies.map((reply) => reply?.request ?? '').join();
-  const bodies = responses
-    .filter(isRead)
-    .map(({ fact }) => [...fact.fields].flatMap(([path, values]) => (path === STATUS ? [] : values)));
+  const bodies = responses.filter(isRead).map(({ fact }) => valuesOf(fact));
+  const shown = endings
+    .filter(({ order }) => order.length === 2)
+    .flatMap((ending) => ending.lines.filter(isRead).flatMap(({ fact }) => valuesOf(fact)));
   const isReturned = (value: string): boolean =>
     bodies.filter((values) => values.includes(value)).length > 1 ||
     (value.length >= LEAST_IN_PAGE && replies.every((reply) => reply?.page?.includes(value)));
   return lines.some(({ fact: { kind, before = new Map(), keys = [] } }) => {
+    const [own] = keys.filter(isNumber);
     // HTTP lets a DELETE answer with the resource that its caller has named.
-    const isNamed = keys[0] === undefined || sent.match(/\d+/g)?.includes(keys[0]);
+    const isNamed = own === undefined || sent.match(/\d+/g)?.includes(own);
     if (kind !== 'removed' || (isNamed && requests.every((one) => one === 'delete'))) return false;
-    return [...before.values()]
-      .flat()
-      .some((value) => isContent(value) && !keys.includes(value) && !sent.includes(value) && isReturned(value));
+    const isKnown = (value: string): boolean => keys.includes(value) || shown.includes(value) || sent.includes(value);
+    return [...before.values()].flat().some((value) => isContent(value) && !isKnown(value) && isReturned(value));
   });
 }
 
@@ -93,7 +99,7 @@ export function judgeSecondSuccess(race: Ending, { endings, requests }: Expected
   return {
     lost: lost.map(({ fact }) => fact),
     isDataRight,
-    returnsRow: returnsDeletedRow(race, requests),
+    returnsRow: returnsDeletedRow(race, { requests, endings }),
     isHarmless: isDataRight && onlyDeletesOrFinds && !handsOutData(race, { requests, endings }) && !isRefusalPromised,
   };
 }
