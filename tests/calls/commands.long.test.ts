@@ -48,7 +48,7 @@ describe('a command', withPostgres, () => {
     ['calls', 'unlocked', 'failed', ['doubled']],
     ['calls', 'marks-first', 'failed', ['stuck-retry']],
     ['calls', 'flagged', 'failed', expect.arrayContaining(['stuck-retry'])],
-    ['calls', 'forgetful', 'failed', ['doubled', 'repeated-run']],
+    ['calls', 'forgetful', 'failed', ['doubled']],
     ['calls', 'leased', 'passed', expect.arrayContaining(['blocked-retry'])],
     ['calls', 'claims', 'failed', ['stuck-retry']],
     ['calls', 'gives-up', 'passed', ['minor-difference']],

@@ -75,7 +75,7 @@ describe("with Stripe's SDK", options, () => {
 });
 
 test('a webhook that follows the response gets its faults', options, async () => {
-  const keys = { outside: { '*.test': 'stub' }, restarts: false };
+  const keys = { outside: { '*.test': 'stub' }, restarts: false, messages: ['POST alerts.test/events'] };
 
   const { said, warnings } = await runShop({ variant: 'announces', keys, words: ['calls'] });
 

@@ -410,6 +410,12 @@ wagtail:
     label: harmless
     reason: >-
       save_revision in models/__init__.py copies the older draft title into a revision, whose edited fields are right.
+  all-or-nothing-f4e9eba6:
+    endpoint: POST /admin/pages/{page_id}/edit/
+    label: harmless
+    reason: >-
+      save_revision in models/__init__.py logs the edit after it has stored it, so a failed save only lacks its entry in the
+      history.
   all-or-nothing-c1e1b3c8:
     endpoint: POST /admin/pages/{page_id}/edit/
     label: harmless

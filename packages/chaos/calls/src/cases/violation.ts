@@ -50,6 +50,7 @@ export type Excuse =
   | 'retry'
   | 'several-systems'
   | 'each-process'
+  | 'delivery-log'
   | 'no-amount'
   | 'mixed-read'
   | 'unpromised'

@@ -9,7 +9,7 @@ import type { Judging } from './judging.ts';
 import { minorViolation } from './notes.ts';
 import { WITHOUT_REQUEST } from './oracles/fault.ts';
 import { amountsOfCall } from './signs/amounts.ts';
-import { isAlsoOfRefusal, notesTries } from './signs/attempts.ts';
+import { isAlsoOfRefusal, logsOnlyDelivery, notesTries } from './signs/attempts.ts';
 import { givesOutKeys, isNewCopy, isOnlySession } from './signs/copies.ts';
 import { hasOnlyGaps } from './signs/gap.ts';
 import { leftByFailedJob } from './signs/job-states.ts';
@@ -254,6 +254,14 @@ const excuses: Readonly<Record<Excuse, Row>> = {
       );
       return missing.length === 0 && extra.length > 0 && isOfEachProcess && as('minor-difference', violation);
     },
+  },
+  'delivery-log': {
+    because: 'the receiver skips its work for a second delivery, and only keeps a row about it',
+    yieldsToCompare: true,
+    ofRecord: (violation, record) =>
+      record.of === 'redelivery' &&
+      logsOnlyDelivery(violation, record) &&
+      minorViolation('delivery-log', violation.mismatch!, violation.comparedWith),
   },
   'no-amount': {
     because: 'the repeated call is a message, or carries no amount',

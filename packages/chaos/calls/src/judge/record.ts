@@ -143,6 +143,8 @@ interface Contents {
     before: readonly Line[];
     others: readonly Line[];
     calls: readonly Call[];
+    /** The calls of the second delivery. */
+    trace: readonly Call[];
     reply: End;
     endpoint: string;
     isDeclared: boolean;

@@ -5,7 +5,7 @@ import https from 'node:https';
 import { expressRouteOf, watchExpressRoute } from '../frameworks/express.ts';
 import { clearTimeout, nextTick, setTimeout } from '../hooks/originals.ts';
 import { type Around, wrap } from '../hooks/wrap.ts';
-import { isFromApplication } from '../network/own-ports.ts';
+import { isFromApplication, mayBeFromApplication } from '../network/own-ports.ts';
 import type { Application } from '../pause/applications.ts';
 import { CaseServer } from '../pause/case-server.ts';
 import { admit, MOST_BODY_BYTES } from '../pause/gate.ts';
@@ -56,7 +56,8 @@ const intercept: Around = (emit, args, server) => {
     },
   };
   watchExpressRoute(request);
-  peekBody(request, (body) => admit({ application, request, response, body }, () => emit(...args)));
+  const mayBeStandIn = mayBeFromApplication(request.socket);
+  peekBody(request, (body) => admit({ application, request, response, body, mayBeStandIn }, () => emit(...args)));
   return true;
 };
 

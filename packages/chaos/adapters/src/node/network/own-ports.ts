@@ -2,7 +2,7 @@ import type { EventEmitter } from 'node:events';
 import { Server, type Socket } from 'node:net';
 import { quietly } from '../../quietly.ts';
 import { wrap } from '../hooks/wrap.ts';
-import { isInApplication } from '../pause/state.ts';
+import { isInApplication, serving } from '../pause/state.ts';
 import { followTool } from '../tool/channel.ts';
 import { claim, isClaimed, release } from '../tool/claims.ts';
 import { isUnderTests } from '../tool/settings.ts';
@@ -18,6 +18,8 @@ export interface Destination {
 const ports = new Set<string>();
 const paths = new Set<string>();
 const ofApplication = new WeakMap<Socket, boolean>();
+/** The clients whose last write came from the context of a request that is over. */
+const lateSenders = new Set<Socket>();
 
 export const addressOf = ({ host, port, path }: Destination): string => path || `${nameOf(host)}:${port}`;
 export const isLoopback = ({ host, path }: Destination): boolean => !path && isLocal(nameOf(host));
@@ -63,6 +65,8 @@ export function watchListeners(): void {
 /** Before each write to an own server, since a test and its application may share a pool of connections. */
 export function noteSender(socket: Socket): void {
   const isApplication = isInApplication();
+  if (isApplication || serving.getStore() === undefined) lateSenders.delete(socket);
+  else if (!lateSenders.has(socket)) lateSenders.add(socket.once('close', () => lateSenders.delete(socket)));
   if (isApplication === isUsedByApplication(socket)) return;
   const isFirst = !ofApplication.has(socket);
   ofApplication.set(socket, isApplication);
@@ -78,3 +82,7 @@ export function noteSender(socket: Socket): void {
 
 export const isUsedByApplication = (client: Socket): boolean => ofApplication.get(client) ?? false;
 export const isFromApplication = (accepted: Socket): boolean => isClaimed(`client-${accepted.remotePort}`);
+
+/** Whether the application may have sent this request after its response, as it does a webhook. A callback of the test looks the same. */
+export const mayBeFromApplication = (accepted: Socket): boolean =>
+  [...lateSenders].some(({ localPort }) => localPort === accepted.remotePort);

@@ -21,6 +21,8 @@ export interface Arrival {
   /** Anything but text or bytes stands for a stream. */
   readonly body: unknown;
   readonly route?: Route | undefined;
+  /** Its server may only stand for a receiver that the application calls. */
+  readonly mayBeStandIn?: boolean;
 }
 
 /** A request as the tool hears of it. */
@@ -60,7 +62,7 @@ export function admit(arrival: Arrival, proceed: () => void): void {
     const context = addContext(application, request);
     const { method = 'GET', originalUrl: url = request.url!, headers } = request;
     const route = arrival.route ?? application.routeOf?.(request);
-    const pauses = announce({ method, url, headers, body, route }, context, false);
+    const pauses = announce({ method, url, headers, body, route }, context, arrival.mayBeStandIn === true);
     beforeInvocation(served, false);
     if (pauses) pauseAt(context);
     reportResponse(request, response, context);

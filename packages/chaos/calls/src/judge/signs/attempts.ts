@@ -1,3 +1,5 @@
+import { traitsOf } from '@qflow/protocols';
+import type { Violation } from '../../cases/violation.ts';
 import { isNumber } from '../../instruments/effects/amounts.ts';
 import { factOf, type LinePair, pathsIn, storedIn } from '../../instruments/effects/compare.ts';
 import { STEP } from '../../instruments/effects/facts.ts';
@@ -5,8 +7,10 @@ import { labelsIn } from '../../instruments/effects/fields.ts';
 import { hasTime } from '../../instruments/effects/generated.ts';
 import type { Line } from '../../instruments/effects/masks.ts';
 import { isSent, isWrittenBy } from '../../instruments/effects/roles.ts';
-import { type Call, isAmong } from '../../instruments/trace/call.ts';
+import { type Call, isAmong, isOneOf } from '../../instruments/trace/call.ts';
+import { verbOf } from '../../instruments/trace/statement.ts';
 import { type Difference, shareTable } from '../grader.ts';
+import type { Judging } from '../judging.ts';
 import { amountsIn } from './amounts.ts';
 
 // Signs that a difference only tells how often the work was tried, and is no part of that work.
@@ -75,4 +79,26 @@ export function notesTries({ pair: [expected, found], fact, paths, after, outcom
       ? storedIn(outcomes.flat()).some((line) => jobs.some((call) => isWrittenBy(line.fact, call)))
       : fact.kind === 'added' && jobs.some((call) => isWrittenBy(fact, call));
   return (isOfJob || paths.some(isMessage)) && paths.every(isOfTry);
+}
+
+/**
+ * Whether a second delivery has only added a row about itself. The receiver must have recognized the repeat, and left out a write of
+ * the first delivery. The row must have no amount, refer to no other row, and lie in a table that the receiver never reads.
+ */
+export function logsOnlyDelivery({ mismatch }: Violation, { calls, trace, declared }: Judging<'redelivery'>): boolean {
+  const isAboutDelivery = (line: Line): boolean => {
+    const { kind, store, subject, keys = [] } = line.fact;
+    const isRead = calls.some((call) => call.kind === 'read' && isAmong(subject, call.touches));
+    const isPlainRow =
+      kind === 'added' && store !== undefined && traitsOf(store.protocol).hasTransactions && keys.length <= 1;
+    return isPlainRow && !isRead && amountsIn(line.fact).length === 0 && !declared.isInsistedOn(line);
+  };
+  const hasEffect = (call: Call): boolean => call.kind === 'write' && verbOf(call) !== undefined;
+  const hasSkippedWork = calls.filter(hasEffect).some((call) => !isOneOf(call, trace.filter(hasEffect)));
+  return (
+    mismatch?.missing.length === 0 &&
+    mismatch.extra.length > 0 &&
+    mismatch.extra.every(isAboutDelivery) &&
+    hasSkippedWork
+  );
 }

@@ -14,6 +14,7 @@ export async function deliverAgain(context: Context, execution: Execution, whole
   const before = sampler.linesOf(await execution.observe());
   await recorder.begin();
   const reply = await execution.complete(0);
+  const trace = [...recorder.trace];
   const steps: readonly Step[] = [
     { lane: 0, kind: 'note', text: 'the sender delivers it again' },
     ...stepsOfRequest(context, reply, execution.words),
@@ -26,6 +27,7 @@ export async function deliverAgain(context: Context, execution: Execution, whole
       found: sampler.linesOf(await execution.observe()),
       others: sampler.effectOf(context.plain),
       calls: callsOf(context.plain),
+      trace,
       reply: endOf(reply),
       endpoint: reply.entry.name,
       isDeclared: redeliveryOf(reply.entry) === 'declared',
