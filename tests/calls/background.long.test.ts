@@ -98,13 +98,17 @@ describe('races', withPostgres, () => {
       'new foreign-read: GET /cards/*',
       'new no-serial-order: licences',
       'new torn-read: GET /sum',
+      'warning unsorted-statement: pots',
     ]);
   });
 
   test('pass their twins', async () => {
     const ended = await all().run(twin);
 
-    expect([ended.status, gradesIn(ended)], ended.said).toEqual([0, ['warning late-job: licences']]);
+    expect([ended.status, gradesIn(ended)], ended.said).toEqual([
+      0,
+      ['warning late-job: licences', 'warning unsorted-statement: pots'],
+    ]);
     for (const name of [/^held .*read during/, /^held .*another item.*commit/])
       expect(ended.cases).toContainEqual(having(name));
   });

@@ -2,14 +2,17 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { channel, subscribe } from 'node:diagnostics_channel';
 import { appendFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 /** They hold paths of the machine or payload, and the judge reads none of them. */
 const LEFT_OUT = new Set(['comment', 'http', 'lockNames', 'cause', 'spellings']);
+const IN_TEMPORARY_FOLDER = new RegExp(`${tmpdir()}/[\\w./-]+`, 'g');
 
 function plain(key, value) {
   if (LEFT_OUT.has(key)) return undefined;
   if (key === 'frames') return [];
+  if (typeof value === 'string') return value.replaceAll(IN_TEMPORARY_FOLDER, 'FILE');
   const given = key === 'times' && typeof value === 'function' ? value() : value;
   return given instanceof Map ? { $map: [...given] } : given;
 }

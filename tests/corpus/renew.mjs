@@ -4,7 +4,9 @@ import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 
 const corpus = join(import.meta.dirname, '../../packages/chaos/calls/corpus');
-const [folder] = process.argv.slice(2);
+const [folder, ...pairs] = process.argv.slice(2);
+/** By the source of a bug: that of its twin, where the two have different names. */
+const twinNames = new Map(pairs.map((pair) => pair.split('=')));
 if (folder === undefined) throw new Error('name the folder that QFLOW_CORPUS has named');
 
 const cases = readdirSync(folder).flatMap((name) =>
@@ -22,7 +24,7 @@ const hasViolation = ([verdict]) => verdict.includes(' ');
 /** The twin is another run of the same source in which no case fails, or ends as the bug's does. It may have no case of this kind at all. */
 function twinsOf(bug) {
   const runs = Map.groupBy(
-    cases.filter(({ source }) => source === bug.source),
+    cases.filter(({ source }) => source === (twinNames.get(bug.source) ?? bug.source)),
     ({ run }) => run,
   );
   const isUnsound = ({ kind, outcome }) => outcome === 'failed' || (kind === bug.kind && outcome === bug.outcome);

@@ -92,6 +92,7 @@ export interface TwoItems {
   readonly name: string;
   /** The name of that read in a finding. */
   readonly subject: string;
+  /** Where the held request is itself that read, `held` and `read` are the same function. */
   fresh(): Promise<{ readonly words: Words; readonly held: Send; readonly read: Send; readonly readOther: Send }>;
 }
 

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { excuseOf } from '../judge/excuses.ts';
 import { judge } from '../judge/judge.ts';

@@ -14,6 +14,8 @@ export interface Twins {
 
 /** Undoes the encoding of `tests/corpus/collect.mjs`. */
 function revived(key: string, value: unknown): unknown {
+  // JSON has null for a request that was not sent.
+  if (key === 'replies') return (value as unknown[]).map((reply) => reply ?? undefined);
   const entries = Object(value).$map;
   if (entries === undefined) return value;
   const map = new Map(entries);

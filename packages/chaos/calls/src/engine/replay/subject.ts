@@ -160,7 +160,8 @@ export class Subjects {
       async fresh() {
         const state = await later.origin.restore([ofOwn, ofOther]);
         const send = (entry: Entry) => () => instruments.requester.send(() => entry.invoke(state, 0));
-        return { words: state.words, held: send(ofOwn), read: send(ofOwn), readOther: send(ofOther) };
+        const read = send(ofOwn);
+        return { words: state.words, held: read, read, readOther: send(ofOther) };
       },
     };
   }
