@@ -52,30 +52,29 @@ test('each rule that only warns has an excuse', () => {
 });
 
 /** Each of these suggests that a difference does no harm. */
-const harmless = fc.constantFrom(
-  ...'audit_log sessions activities metrics cache locks attempts rate_limits requests visits sequences next_id'.split(
-    ' ',
-  ),
-  ...'version lease last_error claimed_by deliveries owner_id mail notifications events search quotes remove x'.split(
-    ' ',
-  ),
-);
+const HARMLESS = [
+  'audit_log sessions activities metrics cache locks attempts rate_limits requests visits sequences next_id',
+  'version lease last_error claimed_by deliveries owner_id mail notifications events search quotes remove x',
+].flatMap((words) => words.split(' '));
 
 test.each(records.filter(fails).map((record, at) => [at, record.of, record] as const))(
   'no renaming turns failure %i, of the oracle %s, into a pass',
   (_, __, record) => {
     const names = namesIn(record);
-    const others = fc.array(fc.option(harmless), { minLength: names.length, maxLength: names.length });
+    const newNames = fc.array(fc.option(fc.constantFrom(...HARMLESS)), {
+      minLength: names.length,
+      maxLength: names.length,
+    });
 
     fc.assert(
-      fc.property(others, (words) => {
+      fc.property(newNames, (words) => {
         // A prefix of letters keeps two names apart, and leaves their words as they are.
         const prefixOf = (at: number): string =>
           at.toString(26).replace(/\d/g, (digit) => 'qrstuvwxyz'[Number(digit)]!);
         const pairs = names.map((name, at) => [name, words[at] ? `z${prefixOf(at)}_${words[at]}` : name] as const);
         return fails(renamed(record, new Map(pairs)));
       }),
-      { numRuns: 20 },
+      { numRuns: 100, examples: HARMLESS.map((word): [string[]] => [names.map(() => word)]) },
     );
   },
 );

@@ -133,12 +133,17 @@ test.for<[string, Flaws, string]>([
   ['a lost write on a starved host', { ...starved, losesWrites: true }, 'fail'],
   ['an unverified fault on a starved host', { starvedMs: 2_000, killDoesNothing: true }, 'inconclusive'],
   ['a node that never serves on an idle host', { deadNode: 'n3' }, 'inconclusive'],
-  ['a stop for safety', { starvedMs: 20_000 }, 'aborted'],
 ])('%s is not repeated', async ([, flaws, verdict]) => {
   const { detail, attempts } = await run(optionsOf([flaws]));
 
   expect(detail.verdict).toBe(verdict);
   expect(attempts).toBeUndefined();
+});
+
+test('a stop for safety is repeated where the host has not run the tool', async () => {
+  const { attempts } = await run(optionsOf([{ starvedMs: 20_000 }, sound]));
+
+  expect(attempts).toMatchObject([{ verdict: 'aborted' }, { verdict: 'pass' }]);
 });
 
 test('a failure of a repeat stands, at the lower rate and in simulation', async () => {

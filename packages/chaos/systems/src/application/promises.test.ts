@@ -156,7 +156,7 @@ test('the first item shows the request and response at which a description is wr
   );
 });
 
-test.each([{ acknowledged: false }, { saved: false }, { status: 'busy' }, { days: [false, true] }])(
+test.each([{ acknowledged: false }, { saved: false }, { status: 'busy' }, { answer: [false, 'no'] }])(
   'the field %j of a returned record is no error',
   async (field) => {
     const replying = (record: object) =>

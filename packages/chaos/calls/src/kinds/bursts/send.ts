@@ -1,3 +1,4 @@
+import type { TracedCall } from '@qflow/core';
 import { isError } from '../../instruments/effects/status.ts';
 import type { Entry, Reply, State } from '../../instruments/harness/entry.ts';
 import { WAITS } from '../../instruments/trace/waits.ts';
@@ -65,11 +66,13 @@ export class Burst {
     const releasedMs = recorder.nowMs;
     // A wait for a lock counts as silence here, unlike in the recorder.
     const silentMs = () => recorder.nowMs - Math.max(releasedMs, (recorder.trace.at(-1)?.endNs ?? 0) / 1e6);
-    let wasStuck = false;
+    /** The calls that were waiting when the pool seemed to be stuck. */
+    let waiting: readonly TracedCall[] | undefined;
     const areAnswered = (): boolean => {
       if (this.#unanswered === 0) return true;
-      if (silentMs() > WAITS.burst.deadlockMs + 2 * tookMs)
-        wasStuck ||= isDeadlocked(this.#use, this.pool, recorder.trace, recorder.pending);
+      const isSilent = silentMs() > WAITS.burst.deadlockMs + 2 * tookMs;
+      if (isSilent && isDeadlocked(this.#use, this.pool, recorder.trace, recorder.pending))
+        waiting = [...recorder.pending];
       return false;
     };
     await recorder.tap.release('deliver');
@@ -79,7 +82,9 @@ export class Burst {
     const hasBacklog = this.replies.some(({ meaning }) => meaning === 'timeout');
     const restMs = quietMs + (hasBacklog ? WAITS.hold.mostMs + 2 * tookMs : 0);
     await recorder.until('burst', () => silentMs() > restMs, WAITS.recovery.ms, 'the work of a burst');
-    return wasStuck && this.replies.slice(early).some(isError);
+    // Statements that deadlock in the database have waited for each other, and not for the pool.
+    const wasStuck = waiting?.every(({ id }) => recorder.trace.find((call) => call.id === id)?.error !== 'deadlock');
+    return wasStuck === true && this.replies.slice(early).some(isError);
   }
 
   /** Requests share an item where more would take long, and a rewound origin has only one. */

@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { project, withPostgres } from '../calls/run.ts';
+import { project, withPostgres } from './run.ts';
 
 const options = { ...withPostgres, timeout: 120_000 };
 const traffic = { run: ['curl', '-fsS', '-X', 'POST', '{url}/orders'] };
