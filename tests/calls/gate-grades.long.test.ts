@@ -17,10 +17,10 @@ describe('the grade of a finding', withPostgres, () => {
   });
 
   test('a ticket that admits twice fails, and so does a DELETE that frees a seat twice', async () => {
-    const { status, failuresAt, gradesAt } = await application('races', 'deleteTwice', 'ticket').run(bug);
+    const { status, failuresAt } = await application('races', 'deleteTwice', 'ticket').run(bug);
 
     expect(status).toBe(1);
-    expect(gradesAt('POST /admit')).toEqual(['new']);
+    expect(failuresAt('POST /admit')).toHaveLength(1);
     expect(failuresAt('DELETE /booking')).toMatchObject([
       { consequence: 'data', title: expect.not.stringContaining('the data is right') },
     ]);
@@ -35,12 +35,13 @@ describe('the grade of a finding', withPostgres, () => {
     expect(await run(twin)).toMatchObject({ status: 0, endpoints: { 'POST /posts': 'passed' } });
   });
 
-  test('a lost mail only warns, and so does a lost audit line that a distant page lists', async () => {
-    const { status, gradesAt, findings } = await application('calls', 'mail', 'audit').run(twin);
+  test('a lost message only warns, and a lost audit line fails with the line for ignore', async () => {
+    const keys = { messages: ['mail'] };
+    const { gradesAt, failuresAt, findings } = await application('calls', 'mail', 'audit').run({ ...twin, keys });
 
     expect(gradesAt('POST /forgot')).toEqual(['warning']);
-    expect(gradesAt('POST /notes')).toEqual(['warning']);
-    expect(status).toBe(0);
+    expect(failuresAt('POST /notes')).not.toEqual([]);
+    for (const { excuse } of failuresAt('POST /notes')) expect(excuse).toContain('ignore: [audit_log]');
     for (const { cure = '' } of findings.filter(({ endpoints }) => endpoints?.includes('POST /forgot')))
       expect(cure).not.toContain('one transaction');
   });

@@ -5,7 +5,7 @@ import { project } from './environments.ts';
 vi.setConfig({ testTimeout: 600_000 });
 
 async function run(tests: string, BUG: string, ...flags: readonly string[]) {
-  const stores = flags.includes('provider.yaml') ? '' : 'postgres';
+  const stores = flags.some((flag) => flag.endsWith('.yaml')) ? '' : 'postgres';
   return copyOf(await project('consequences', 'newest', `pytest -k ${tests}`, stores, { BUG })).run(...flags);
 }
 
@@ -13,7 +13,12 @@ test.each([
   ['an unhandled duplicate', 'reader', ['races'], /POST \/readers gets 500/],
   ['an unhandled duplicate inside a 200', 'graphql', ['races'], /gets a server error inside a 200/],
   ['a lost update in a guessed function', 'guess', ['races'], /take_copy loses a concurrent update/],
-  ['a leftover that a refusal has too', 'loan', ['calls'], /keeps its change of loans without that of lent/],
+  [
+    'a leftover that a refusal has too',
+    'loan',
+    ['calls', 'usage.yaml'],
+    /keeps its change of loans without that of lent/,
+  ],
   ['a charge without a record', 'fee', ['calls', 'provider.yaml'], /\/charges, and nothing records that charge/],
   ['a task that gives up after a conflict', 'copies', ['races'], /add_copies loses a concurrent update/],
   ['a second deletion that hands out a cookie', 'use', ['races'], /succeed, and the data is right/],

@@ -26,6 +26,7 @@ export type Excuse =
   | 'replaced'
   | 'error-path'
   | 'tries'
+  | 'version'
   | 'refusal'
   | 'expires'
   | 'next-key'

@@ -17,6 +17,7 @@ import { hasOvertakenJob, isOfUnpausedJob } from './signs/jobs.ts';
 import { isTurnedAway, lacksOnlyMessages } from './signs/leftovers.ts';
 import { noiseOf } from './signs/noise.ts';
 import { lacksOnlyOptionalWrites } from './signs/savepoint.ts';
+import { movesOnlyVersion } from './signs/version.ts';
 
 /** One reason for a note. A row has one or two of the three tests. */
 interface Row {
@@ -75,6 +76,11 @@ const excuses: Readonly<Record<Excuse, Row>> = {
     because: 'the work is done once, and only the notes about its tries differ',
     yieldsToCompare: true,
     ofDifference: notesTries,
+  },
+  version: {
+    because: 'only the version of an optimistic lock has moved',
+    yieldsToCompare: true,
+    ofDifference: movesOnlyVersion,
   },
   refusal: {
     because: 'it counts or logs attempts, also those that are refused',

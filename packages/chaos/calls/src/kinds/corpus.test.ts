@@ -59,14 +59,14 @@ const HARMLESS = [
 
 test.each(records.filter(fails).map((record, at) => [at, record.of, record] as const))(
   'no renaming turns failure %i, of the oracle %s, into a pass',
-  (_, __, record) => {
+  async (_, __, record) => {
     const names = namesIn(record);
     const newNames = fc.array(fc.option(fc.constantFrom(...HARMLESS)), {
       minLength: names.length,
       maxLength: names.length,
     });
 
-    fc.assert(
+    await fc.assert(
       fc.property(newNames, (words) => {
         // A prefix of letters keeps two names apart, and leaves their words as they are.
         const prefixOf = (at: number): string =>

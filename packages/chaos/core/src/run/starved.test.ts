@@ -143,7 +143,7 @@ test.for<[string, Flaws, string]>([
 test('a stop for safety is repeated where the host has not run the tool', async () => {
   const { attempts } = await run(optionsOf([{ starvedMs: 20_000 }, sound]));
 
-  expect(attempts).toMatchObject([{ verdict: 'aborted' }, { verdict: 'pass' }]);
+  expect(attempts).toEqual(['processes 50 aborted', 'processes 25 pass']);
 });
 
 test('a failure of a repeat stands, at the lower rate and in simulation', async () => {

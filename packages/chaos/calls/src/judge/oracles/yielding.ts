@@ -34,7 +34,7 @@ function workAsSecond(lane: number, { expected: { endings }, graderFor }: Judgin
     endings.find(({ order }) => order.length === length && order[0] === 1 - lane),
   );
   if (alone === undefined || both === undefined) return [];
-  const grader = graderFor({ after: 'fault', outcomes: [alone.lines, both.lines] });
+  const grader = graderFor({ after: 'fault', outcomes: [alone.lines, both.lines], calls: both.calls ?? [] });
   return pairsIn(grader.grade(alone.lines, both.lines)).filter(
     (pair) => isStored(pair) && factOf(pair).kind !== 'shared' && noiseIn(pair) === undefined,
   );

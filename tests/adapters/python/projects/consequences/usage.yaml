@@ -1,0 +1,4 @@
+target:
+  services: { db: postgres }
+  tests: { run: python -m pytest }
+  ignore: [usage]
