@@ -36,6 +36,8 @@ interface Row {
 /** The same evidence under the rule of a note. */
 const as = (rule: RuleName, violation: object, more = {}) => ({ ...violation, ...more, rule }) as Violation;
 const comparisonIn = (violation: Violation) => pick(violation, ['subject', 'mismatch', 'comparedWith', 'effect']);
+/** A record of a follow-up has no runs and no roles, so it cannot tell what `compare` insists on. */
+const hasRuns = (record: Judging): boolean => 'runs' in record;
 const hasEnded = (record: Judging, end: string): boolean => record.of === 'follow-up' && record.end === end;
 
 /** Every reason for a note, in the order in which they are tried. Each is what the user has declared, or what a run has shown. */
@@ -66,8 +68,7 @@ const excuses: Readonly<Record<Excuse, Row>> = {
     ofDifference: ({ isKnown }) => !isKnown,
     ofRecord(violation, record) {
       if (hasEnded(record, 'failure-noted')) return minorViolation('error-path', violation.mismatch!);
-      if (violation.rule !== 'incomplete' || violation.mismatch.missing.length > 0 || violation.brokenRead)
-        return false;
+      if (!hasRuns(record) || violation.rule !== 'incomplete' || violation.mismatch.missing.length > 0) return false;
       const isInsistedOn = violation.mismatch.extra.some((line) => record.declared.isInsistedOn(line));
       return !isInsistedOn && as('minor-difference', violation);
     },
@@ -145,7 +146,7 @@ const excuses: Readonly<Record<Excuse, Row>> = {
     ofRecord(violation, record) {
       const { isMessage } = record.declared;
       if (violation.rule === 'doubled')
-        return record.of !== 'second-run' && violation.repeats.every(isMessage) && as('repeated-message', violation);
+        return hasRuns(record) && violation.repeats.every(isMessage) && as('repeated-message', violation);
       // A queue delivers at least once on purpose. Two ticks of a timer that take the same work have no such excuse.
       const mayRepeat = record.of === 'overlap' ? record.isRedelivered : record.of === 'race';
       if (!mayRepeat || (violation.rule !== 'no-serial-order' && violation.rule !== 'overlapping-jobs')) return false;

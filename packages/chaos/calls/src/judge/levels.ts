@@ -6,7 +6,7 @@ import { noiseOf } from './signs/noise.ts';
 
 // The level of a violation. One without an excuse fails the run, whatever its source and its kind are.
 
-/** The consequence of each rule. Only an excuse leads to a rule that is `minor`. */
+/** The consequence of each rule. Each rule that is `minor` has its reason in `excuses.ts`. */
 export const consequences: Readonly<Record<RuleName, Consequence>> = {
   'blocked-retry': 'minor',
   'both-accepted': 'data',

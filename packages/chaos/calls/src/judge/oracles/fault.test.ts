@@ -112,3 +112,14 @@ test.each<[string, (fields: object) => Fact, object, string]>([
 
   expect(judge({ of: 'success', runs, found: linesOf([rowWith(fields)]) })).toMatchObject([{ rule }]);
 });
+
+test('a repeated mail that "compare" insists on stays a failure in a follow-up', () => {
+  const letter: Fact = { ...added('MAIL'), store: { service: 'mail', protocol: 'smtp' } };
+  const whole = linesOf([letter]);
+  const runs = { whole, none: [], twice: whole, calls: [] };
+  const record = { of: 'success', runs, found: linesOf([letter, letter]) } as const;
+  const [insisted] = judge({ ...record, roles: { compared: ['mail'] } });
+
+  expect(judge(record)).toMatchObject([{ rule: 'repeated-message' }]);
+  expect(followedUp(insisted!, { end: 'unfinished' }).rule).toBe('doubled');
+});
