@@ -167,6 +167,14 @@ const breaches: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'chaos/environments/src/processes/other.ts': "export * from '../namespaces/thing.ts';",
     'chaos/environments/src/namespaces/thing.ts': '',
   },
+  'names-decide-no-level': {
+    'chaos/calls/src/judge/by-name.ts': "export * from '../instruments/effects/guesses.ts';",
+    'chaos/calls/src/instruments/effects/guesses.ts': '',
+  },
+  'only-the-judge-makes-notes': {
+    'chaos/calls/src/kinds/own-note.ts': "export * from '../judge/notes.ts';",
+    'chaos/calls/src/judge/notes.ts': '',
+  },
   'targets-are-strangers': {
     'qflow/target/src/qflow/other.ts': "export * from '../etcd/thing.ts';",
     'qflow/target/src/etcd/thing.ts': '',
