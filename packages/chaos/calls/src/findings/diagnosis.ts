@@ -65,7 +65,8 @@ export function hintOf(occurrence: Occurrence): string | undefined {
     const { because, yieldsToCompare } = reasonOf(excuse);
     const rows = excuse === 'stamp' || excuse === 'log' ? noiseAmongRows(violation) : violation.mismatch;
     const advice = yieldsToCompare && rows ? ` To fail on it, add under "target": compare: ${listOf(rows)}` : '';
-    return [`Only a note, since ${because}.${advice}`, violation.rule === 'half-done-across-systems' && adviceToDeclare(occurrence)].filter(Boolean).join(' ');
+    const declaration = violation.rule === 'half-done-across-systems' ? adviceToDeclare(occurrence) : undefined;
+    return `Only a note, since ${because}.${advice}${declaration === undefined ? '' : ` ${declaration}`}`;
   }
   const ofRule = ruleOf(violation).hint?.(violation);
   if (violation.needsTwoProcesses) return adviceOnGuesses(occurrence) ?? TWO_PROCESSES;

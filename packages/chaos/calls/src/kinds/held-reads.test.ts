@@ -3,10 +3,10 @@ import { httpStatus } from '../engine/entries/http.ts';
 import { factOfRead } from '../instruments/effects/facts.ts';
 import { Times } from '../instruments/effects/generated.ts';
 import { judge } from '../judge/judge.ts';
-import { recordOf } from './held-reads.ts';
 import { testOperation } from '../sources/operations/operations.ts';
 import { twoLooks } from '../testing/actors.ts';
 import { simulate } from '../testing/simulate.ts';
+import { recordOf } from './held-reads.ts';
 
 let views = 0;
 const read = (body: object, status = 200) =>

@@ -3,9 +3,9 @@ import { type Fact, factsOf } from '../../instruments/effects/facts.ts';
 import { type Entry, exchangeOf, type Reply } from '../../instruments/harness/entry.ts';
 import { openStores } from '../../instruments/harness/instruments.ts';
 import type { Sampling } from '../../instruments/harness/sampler.ts';
+import { isSameTable } from '../../instruments/trace/call.ts';
 import type { CaseRecord } from '../../judge/record.ts';
 import { judged } from '../attempts/judged.ts';
-import { isSameTable } from '../../instruments/trace/call.ts';
 import { runStage, type Stage } from './stages.ts';
 
 /** Sequences skip numbers in a second attempt. */
