@@ -22,6 +22,8 @@ test('a run that gets no processor time until its watchdog takes over ends, and 
     read: 'GET /{key}',
     write: 'PUT /{key} {value}',
     startsWithin: '10m',
+    // With a stated rate, a starved experiment gets no repeat at a lower one.
+    rate: 20,
   };
   const experiments = [{ name: 'own/killed', timeline: [{ fault: 'crash' }], checks: ['linearizable'] }];
   writeFileSync(join(cwd, 'server.cjs'), server);
