@@ -1,8 +1,7 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Frame } from '@qflow/core';
 import { describe, expect, test, vi } from 'vitest';
-import { modulesOf } from './node/packages.ts';
 import { copyOf, type Project } from './project.ts';
 import { project } from './python/environments.ts';
 
@@ -67,22 +66,53 @@ describe.each(['postgres', 'mysql'])('SQLAlchemy on %s', (store) => {
   });
 });
 
-test.each([
-  ['knex', '.forUpdate()'],
-  ['sequelize', '{ transaction, lock: true }'],
-  ['typeorm', "lock: { mode: 'pessimistic_write' }"],
-  ['drizzle', ".for('update')"],
-])('a lost update gets a lock and a transaction in the terms of %s', async (library, code) => {
-  const given = {
-    folder: join(import.meta.dirname, 'node/fixes'),
-    command: ['node', '--test', 'cards.spec.js'],
-    stores: 'postgres',
-    modules: await modulesOf('mappers'),
-    variables: { LIBRARY: library },
-  };
+describe('beside a getter that a page shares', () => {
+  async function purses() {
+    const copy = copyOf(await project('fixes', 'newest', 'pytest test_purses.py', 'postgres'));
+    const path = join(copy.cwd, 'purses.py');
+    const original = readFileSync(path, 'utf8');
+    const edit = (before: string, after: string) => writeFileSync(path, original.replace(before, after));
+    return { ...copy, edit, lineOf: (text: string) => original.slice(0, original.indexOf(text)).split('\n').length };
+  }
+  const READ = '        cents = balance_of(db)';
+  const LOCKED = `        db.execute("select * from purses where id = 1 for update")\n${READ}`;
 
-  expect((await fixOf(given, 'races')).changes).toMatchObject([
-    { kind: 'lock', table: 'cards', lines: [`the read of ${library}`], library, code },
-    { kind: 'transaction', library },
-  ]);
+  test('the lock stands at the caller, and `again` tells that from a lock in the getter, also in a fresh clone', async () => {
+    const { run, again, edit, lineOf } = await purses();
+    const { failures, said } = await run('races', '--endpoint', 'POST /withdrawals');
+    const [{ id, fix }] = failures as [(typeof failures)[number]];
+    const [, line] = /Repeat: (.*)/.exec(said)!;
+    expect(fix?.changes, said).toMatchObject([{ line: lineOf('# the caller'), form: 'own query' }]);
+
+    edit('where id = 1").fetchone', 'where id = 1 for update").fetchone');
+    expect(again(id!)).toMatchObject({ status: 1, said: expect.stringMatching(/now fail:\n.*test_show/) });
+    edit(READ, LOCKED);
+    expect(again(id!)).toMatchObject({ status: 0 });
+
+    const clone = await purses();
+    const paste = () => clone.paste(line!.replace(/--in \S+/, ''));
+    expect(paste()).toMatchObject({ status: 1 });
+    clone.edit(READ, LOCKED);
+    expect(paste()).toMatchObject({ status: 0 });
+  });
+
+  test('`again` is calm about a case that a fix removes, unless a write has gone with it', async () => {
+    const { run, again, edit } = await purses();
+    const { id } = (await run('calls', '--endpoint', 'POST /withdrawals')).failures[0]!;
+
+    edit('        db.commit()\n', '');
+    expect(again(id!)).toMatchObject({ status: 0, said: expect.not.stringMatching(/no case|Inconclusive/i) });
+    edit('        db.execute("insert into receipts values (60)")\n', '');
+    expect(again(id!)).toMatchObject({ status: 3, said: expect.stringContaining('no longer makes all its writes') });
+  });
+
+  test('no transaction spans a mock', async () => {
+    const { failures, said } = await (await purses()).run('calls', '--endpoint', 'POST /payouts');
+
+    expect(
+      failures.map(({ fix, notTried }) => [fix, notTried?.cause]),
+      said,
+    ).toEqual([[undefined, 'outside-call']]);
+    expect(said).toMatch(/Fix \(not tried\): .*send_money/);
+  });
 });

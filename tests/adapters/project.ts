@@ -61,12 +61,15 @@ export function copyOf({ folder, command, stores, variables, modules, launcher =
     });
     return { child, ended, said: () => said };
   }
-  function again(finding: string) {
-    const words = [bundledCommand, 'again', finding, '--in', place];
-    const { status, stdout, stderr } = spawnSync(process.execPath, words, { cwd, env, encoding: 'utf8' });
+  const again = (finding: string) => ranWith(process.execPath, bundledCommand, 'again', finding, '--in', place);
+  /** Runs a printed command in a shell. */
+  const paste = (line: string) =>
+    ranWith('sh', '-c', line.replace('qflow-chaos', '"$0" "$1"'), process.execPath, bundledCommand);
+  function ranWith(program: string, ...words: readonly string[]) {
+    const { status, stdout, stderr } = spawnSync(program, words, { cwd, env, encoding: 'utf8' });
     return { status, said: stdout + stderr };
   }
-  return { cwd, start, again, run: (...flags: readonly string[]) => start(...flags).ended };
+  return { cwd, start, again, paste, run: (...flags: readonly string[]) => start(...flags).ended };
 }
 
 /** The last lines of each runner, where a test has failed. */

@@ -74,5 +74,5 @@ test('Prisma 7 with its adapter for pg: the bug fails, and its twin has no findi
   const ran = await run();
 
   expectOnlyTheBug(ran);
-  expect(ran.failures[0]!.fix?.changes[0], ran.said).toMatchObject({ kind: 'lock', library: 'prisma', table: 'card' });
+  expect(ran.failures[0]!.fix?.changes[0], ran.said).toMatchObject({ kind: 'lock', library: 'prisma', table: 'Card' });
 });

@@ -34,6 +34,7 @@ const NODE: readonly Row[] = [
   ['slonik', '23.9 49.10', 'slonik @slonik/driver'],
   ['postgres', '3.4', 'postgres'],
   ['@prisma/adapter-pg', '7.10'],
+  ['@prisma/orm-postgres', '8.0'],
   ['mysql', '2.18'],
   ['mysql2', '3.15'],
   ['ioredis', '5.8'],

@@ -44,12 +44,13 @@ export async function main(
 ): Promise<number> {
   const io = maskedIo(streams, maskOf(credentialsOfVariables(streams.environment)));
   let exitCode: number = exitCodes.done;
-  // Commander would mix the command of the tests with the names before it.
-  const end = argumentsGiven[0] === 'test' && argumentsGiven.includes('--') ? argumentsGiven.indexOf('--') : Infinity;
+  // Commander would mix the command after the dashes with the names before it.
+  const hasCommand = ['test', 'again'].includes(argumentsGiven[0] ?? '') && argumentsGiven.includes('--');
+  const end = hasCommand ? argumentsGiven.indexOf('--') : Infinity;
   const program = programOf(io, {
     testCommand: argumentsGiven.slice(end + 1),
     given,
-    again: (words) => main(words, streams, given),
+    again: (words, own) => main(words, { ...streams, ...own }, given),
     exit: (code) => {
       exitCode = code;
     },
@@ -77,7 +78,7 @@ interface Invocation {
   /** Catalogues in place of the built-in ones. */
   readonly given: (() => Promise<Catalogues>) | undefined;
   /** Runs another command line, and returns its exit code. */
-  again(words: readonly string[]): Promise<number>;
+  again(words: readonly string[], own: Partial<Io>): Promise<number>;
   exit(code: number): void;
 }
 
@@ -114,11 +115,12 @@ function programOf(io: Io, { testCommand, given, again, exit }: Invocation): Com
   const among = ['--in <directory>', 'the directory that holds the runs', 'results'] as const;
   program
     .command('again')
-    .description('test the fix of one finding: its case, and then all cases of its paths')
+    .description("test the fix of one finding: its case, all cases of its paths, and the project's tests")
+    .usage('[options] <finding> [-- <the run of its paths, for a folder without results>]')
     .argument('<finding>', 'its id, or the beginning of that')
     .option(...among)
     .action(async (id: string, flags: AgainFlags) =>
-      exit(await (await import('./commands/again.ts')).again(id, flags, io, again)),
+      exit(await (await import('./commands/again.ts')).again(id, testCommand, flags, io, again)),
     );
 
   const run = program

@@ -53,6 +53,7 @@ export function addRunFlags(run: Command): void {
     repeated,
   );
   run.option('--test <name>', 'with "tests": run only this test, file or group; may be repeated', repeated);
+  option('--all-tests', 'with the full names of tests after --test: run the others once too, and list those that fail');
   option('--all-cases', 'with races and calls: also run the cases that are equivalent to others');
 
   option('--recover', 'first undo what earlier runs left on this machine, instead of refusing to start');

@@ -237,6 +237,7 @@ export {
   type Level,
   levelOf,
   levels,
+  type NotTried,
   type TriedFix,
 } from './result/finding.ts';
 export { type FindingWithEvidence, findingsIn, type Occurrence, selectionOf } from './result/findings.ts';

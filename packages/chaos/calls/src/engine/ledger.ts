@@ -15,6 +15,8 @@ export class Ledger {
   /** The ids of the cases that have run in the pass of the best ones. */
   readonly bestCases = new Set<string>();
   hasRunCase = false;
+  /** The endpoints that have sent a statement, reads too. Empty where the source does not know. */
+  sendersOf: (shape: string) => readonly string[] = () => [];
 
   /** @throws Error where `--case` names none */
   verifySelection(selection: CaseSelection | undefined): void {

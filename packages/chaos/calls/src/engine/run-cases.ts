@@ -5,8 +5,9 @@ import { type Subject, titleOf } from '../cases/subject.ts';
 import { UNANSWERED_EVENT } from '../findings/checks.ts';
 import { Findings } from '../findings/findings.ts';
 import { type Occurrence, occurrenceOf, pairingOf } from '../findings/occurrence.ts';
-import { canRerun, type Failed, Fixer } from '../fixes/fixer.ts';
+import { type Failed, Fixer } from '../fixes/fixer.ts';
 import { withStaleRead } from '../fixes/stale-read.ts';
+import { canRerun } from '../fixes/trial.ts';
 import { NO_TIME } from '../instruments/harness/case-log.ts';
 import { type Instruments, logDelayMsOf } from '../instruments/harness/instruments.ts';
 import { Unanswered } from '../instruments/harness/outside-calls.ts';
@@ -84,7 +85,7 @@ export class CaseRunner {
     let isInTime = true;
     const failed: Failed[] = [];
     for (const [place, one] of ranked.entries()) {
-      if (this.#source.deadline?.cuts(place >= LEAST_CASES)) {
+      if (this.#source.deadline?.cuts(place >= LEAST_CASES, failed.length > 0)) {
         missFrom(place, NO_TIME);
         isInTime = false;
         break;
@@ -111,9 +112,9 @@ export class CaseRunner {
       break;
     }
     await this.measured('lines', () => findings.locate());
+    const hasTime = this.#source.deadline?.beginFixes() ?? (() => true);
     // A baseline file is about to accept them all.
-    if (!run.baseline?.isUpdated)
-      await new Fixer(context, findings, this.ledger.fixes, () => this.#isOver).tryAll(failed);
+    if (!run.baseline?.isUpdated) await new Fixer(context, findings, this.ledger, hasTime).tryAll(failed);
     return isInTime;
   }
 

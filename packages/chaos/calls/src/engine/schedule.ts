@@ -53,6 +53,7 @@ interface Options {
   riskOf(sample: Write): number;
   /** The digest of its statements. */
   statementsOf(sample: Write): string;
+  readonly sendersOf: Ledger['sendersOf'];
   readonly explain?: typeof explain;
   isLost?: Past['isLost'];
 }
@@ -84,6 +85,8 @@ export class Schedule {
     this.progress = new Progress(instruments.run);
     this.#instruments = instruments;
     this.#options = options;
+    this.ledger.sendersOf = options.sendersOf;
+    this.ledger.located.changes = options.selection.changes;
     this.#earlier = new EarlierRuns(instruments.run.earlier ?? [], options.present);
   }
 

@@ -2,6 +2,7 @@ import { basename } from 'node:path';
 import type { CodePlace } from '@qflow/core';
 import type { CallStep } from '../cases/steps.ts';
 import { withPlaceholders } from '../instruments/effects/names.ts';
+import { mainTableOf } from '../instruments/trace/call.ts';
 
 /** Names the calls of a finding in its advice, with their lines where these are known. */
 export class CallNames {
@@ -24,8 +25,7 @@ export class CallNames {
   }
 
   /** `read of cards at cards.py:27`. */
-  of(step: CallStep, noun: string = step.call.kind): string {
-    const table = step.call.writes[0] ?? step.call.touches[0];
-    return `${noun}${table === undefined ? '' : ` of ${withPlaceholders(table)}`}${this.at(step)}`;
+  of(step: CallStep, noun: string = step.call.kind, table = mainTableOf(step.call)): string {
+    return `${noun}${table === '' ? '' : ` of ${withPlaceholders(table)}`}${this.at(step)}`;
   }
 }

@@ -1,5 +1,5 @@
 import { type CallStep, hasCall, type Step } from '../cases/steps.ts';
-import { type Call, isAmong, keyOf } from '../instruments/trace/call.ts';
+import { type Call, isAmong, keyOf, mainTableOf } from '../instruments/trace/call.ts';
 import { deadlockIn, faultedLane, isRace, type Occurrence } from './occurrence.ts';
 import { stoppingTableIn } from './second-effect.ts';
 import { namedCallsOf } from './timing-calls.ts';
@@ -158,7 +158,7 @@ function checkIn(occurrence: Occurrence, loser: number): CallStep | undefined {
   const all = steps.filter(({ lane, call }) => lane === loser && call.kind === 'read');
   // A request that has locked a row goes by that read, which is never stale.
   const locked = all.flatMap(({ call }) => (locksRows(call) ? call.touches : []));
-  const reads = all.filter(({ call }) => !isAmong(call.touches[0] ?? '', locked));
+  const reads = all.filter(({ call }) => !isAmong(mainTableOf(call), locked));
   const failed = harmfulFailureIn(occurrence)?.call;
   const stopping = stoppingTableIn(occurrence);
   const likeliestFirst = [
@@ -178,7 +178,7 @@ function checkIn(occurrence: Occurrence, loser: number): CallStep | undefined {
       tables.some((one) => isAmong(one, step.call.touches) && isOvertaken(step, one)),
     );
     // A join touches many tables, and is mostly about its first.
-    const direct = stale.filter(({ call }) => isAmong(call.touches[0] ?? '', tables));
+    const direct = stale.filter(({ call }) => isAmong(mainTableOf(call), tables));
     // The look for a key that turns out to be taken has found nothing. A later list of the table may be empty too.
     const lookup = failed?.error === 'duplicate' ? direct.find(({ call }) => call.isEmpty) : undefined;
     const found = lookup ?? direct.findLast(isSourceOfSave) ?? direct.at(-1) ?? stale.at(-1);

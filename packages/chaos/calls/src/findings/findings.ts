@@ -25,8 +25,8 @@ type Context = Pick<Instruments, 'run' | 'application' | 'log' | 'waits' | 'sand
 
 const STATUSES = ['new', 'warning', 'accepted'];
 
-/** Takes the place of the advice that follows from the calls alone. */
-type Tried = Required<Pick<CaseFinding, 'fix' | 'cure'>>;
+/** The end of the search for a fix. Its `cure` takes the place of the advice that follows from the calls alone. */
+export type Tried = Partial<Pick<CaseFinding, 'fix' | 'cure' | 'notTried'>>;
 
 export type FindingsById = Map<
   string,
@@ -141,10 +141,9 @@ export class Findings {
 
   readonly staleReadOf = (id: string): Call | undefined => this.#all.get(id)?.occurrence.staleRead?.call;
 
-  /** @param tried undefined takes an earlier one back, as where it fails in a later case */
-  setFix(id: string, tried: Tried | undefined): void {
+  /** Replaces an earlier one, as where that fails in a later case. */
+  setFix(id: string, tried: Tried): void {
     const known = this.#all.get(id)!;
-    if (tried === known.tried) return;
     this.#all.set(id, { ...known, tried });
     this.#record(known.occurrence, known.finding);
   }

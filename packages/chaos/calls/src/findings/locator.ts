@@ -2,9 +2,12 @@ import type { SourceFrame } from '@qflow/adapters';
 import type { CodePlace, DataLibrary, Frame } from '@qflow/core';
 import type { CaseRequest } from '../cases/case.ts';
 import type { Step } from '../cases/steps.ts';
+import type { Changes } from '../instruments/changes/changes.ts';
 import { withoutWrapper } from '../instruments/code/callers.ts';
+import { managerAmong } from '../instruments/code/library.ts';
 import { watchFiles } from '../instruments/code/log-files.ts';
-import { Sources } from '../instruments/code/sources.ts';
+import { spellsSql } from '../instruments/code/plumbing.ts';
+import { type Line, Sources, type SourceText } from '../instruments/code/sources.ts';
 import { type Stack, stacksIn } from '../instruments/code/stacks.ts';
 import { injectedAmong, stacksFileOf, watchStacks } from '../instruments/code/stacks-file.ts';
 import { frameOfComment } from '../instruments/code/tags.ts';
@@ -21,11 +24,16 @@ const COMPARED_CALLS = 3;
 type Context = Pick<Instruments, 'run' | 'application' | 'waits' | 'sandbox'>;
 
 export interface Site {
-  /** The project's frames, the innermost first. */
-  readonly frames: readonly Frame[];
-  /** The text of the innermost. */
-  readonly source: string;
+  /** The project's lines from that of the statement on, the innermost first. */
+  readonly lines: readonly Line[];
+  /** Its first line builds the statement, and does not leave that to a helper of the project. */
+  readonly isDirect: boolean;
+  /** The library in whose terms that line is written. */
   readonly library: DataLibrary;
+  /** The library that begins and ends its transactions. */
+  readonly manager: DataLibrary;
+  /** The code around those lines. */
+  readonly texts: readonly SourceText[];
 }
 
 /** The stack of a failed call. */
@@ -40,6 +48,8 @@ interface Probed {
 export interface Located {
   readonly framesByCall: Map<string, Probed>;
   sources?: Promise<Sources>;
+  /** Of `--since`. */
+  changes?: Changes | undefined;
 }
 
 /**
@@ -101,11 +111,19 @@ export class Locator {
 
   /** The line that sends a call of a request, and the library in whose terms that line is written. */
   async siteOf(request: CaseRequest, call: Call): Promise<Site> {
-    const frames = await this.#framesOfCall(request, call);
-    const [frame] = frames;
-    if (frame === undefined) return { frames, source: '', library: 'sql' };
-    const source = await (await this.#files()).excerptAt(frame);
-    return { frames, source, library: await this.#libraryAt(frame, request, call) };
+    const sources = await this.#files();
+    const [first] = await this.#framesOfCall(request, call);
+    const { own = [], whole = [] } = this.#found.get(probeKeyOf(request, call)) ?? {};
+    const frames = first === undefined ? [] : own.slice(own.indexOf(first));
+    const lines = await Promise.all(frames.map((frame) => sources.lineAt(frame)));
+    const library = await this.#libraryAt(first ?? {}, request, call);
+    return {
+      lines,
+      isDirect: first === own[0] || spellsSql(lines[0]?.source ?? ''),
+      library,
+      manager: whole.length === 0 && sources.isOfDjango ? 'django' : managerAmong(whole),
+      texts: await sources.textsAround(first),
+    };
   }
 
   /** The line that leads to the failed call of a test's request, or to all its damage, in a branch that only tests take. */
@@ -193,7 +211,7 @@ export class Locator {
     if (this.#found.has(key) || this.#tried.has(key)) return this.#found.get(key)?.own ?? [];
     this.#tried.add(key);
     const keep = (own: Probed['own'] = [], whole: Probed['whole'] = []) =>
-      own.length > 0 && this.#found.set(key, { own, whole });
+      own.length + whole.length > 0 && this.#found.set(key, { own, whole });
     await request.failAt?.(call, async (send) => {
       const sources = await this.#files();
       const gained = await watchFiles(sources.logs);
@@ -207,12 +225,12 @@ export class Locator {
         const failed = injectedAmong(await stacks.read(), call.protocol);
         if (failed !== undefined) keep(await sources.ofCall(failed), failed.frames);
         isOfTest = failed?.isInTests === true;
-        return this.#found.has(key);
+        return Boolean(this.#found.get(key)?.own.length);
       };
       if ((await hasStack()) || (await this.untilLogged().then(hasStack))) return;
       // The adapter has seen no line of the project. A test runner prints late, so its log may have the stack of an earlier case.
       if (isOfTest) return;
-      if (mayHaveEarlierLines) return void this.#tried.delete(key);
+      if (mayHaveEarlierLines && !this.#found.has(key)) return void this.#tried.delete(key);
       const [logged] = await this.#own(await this.#logged(fromNs, Infinity));
       // Other deployments may write into the same files, so a second stack there leaves both in doubt.
       const filed = logged === undefined ? await this.#own(stacksIn(await gained())) : [];
@@ -245,7 +263,10 @@ export class Locator {
   async #placeOf([frame, ...callers]: readonly Frame[], remark: string): Promise<readonly CodePlace[]> {
     if (frame === undefined) return [];
     const source = await (await this.#files()).excerptAt(frame);
-    return [{ ...frame, ...(source && { source }), remark, callers: callers.slice(0, MOST_CALLERS) }];
+    const { changes } = this.#located;
+    const changed = changes && (await (await this.#files()).changedAmong([frame, ...callers], changes));
+    const shown = callers.slice(0, MOST_CALLERS);
+    return [{ ...frame, ...(source && { source }), remark, callers: shown, ...(changed && { changed }) }];
   }
 
   #files(): Promise<Sources> {

@@ -5,12 +5,14 @@
  */
 import { traitsOf } from '@qflow/protocols';
 import { type CallStep, hasCall } from '../cases/steps.ts';
-import { keyOf } from '../instruments/trace/call.ts';
+import { type Call, isAmong, keyOf, mainTableOf } from '../instruments/trace/call.ts';
+import { lookupKeysOf } from '../instruments/trace/conditions.ts';
 import type { CallNames } from './call-names.ts';
 import { decisiveCalls, writeAfter } from './decisive-calls.ts';
 import type { Occurrence } from './occurrence.ts';
+import { contestedTableOf } from './second-effect.ts';
 import { releasedLockIn, writesBesideTransaction } from './transactions.ts';
-import { harmfulFailureIn, isLostUpdate, writesAny, wrongRowsIn } from './wrong-rows.ts';
+import { harmfulFailureIn, writesAny, wrongRowsIn } from './wrong-rows.ts';
 
 /** Right for every race, since each is judged by its serial orders. */
 export const ONE_AT_A_TIME = 'Let only one of these requests work on this data at a time.';
@@ -69,7 +71,7 @@ function ofStaleRead(occurrence: Occurrence, names: CallNames): string | undefin
   if (read === undefined || write === undefined) return undefined;
   const isSent = traitsOf(write.call.protocol).effect === 'sends';
   const act = isSent ? `call to ${write.call.dependency}${names.at(write)}` : names.of(write);
-  return `The ${act} relies on the ${names.of(read)}, which goes stale in this race. ${remedyOf(read, write, occurrence)}`;
+  return `The ${act} relies on the ${names.of(read, 'read', contestedTableOf(read.call, occurrence))}, which goes stale in this race. ${remedyOf(read, write, occurrence)}`;
 }
 
 function remedyOf(read: CallStep, write: CallStep, occurrence: Occurrence): string {
@@ -80,9 +82,27 @@ function remedyOf(read: CallStep, write: CallStep, occurrence: Occurrence): stri
   if (effect === 'sends' && isMadeByBoth) return 'Claim the work with a conditional write before that call.';
   if (read.call.dependency !== write.call.dependency) return ONE_AT_A_TIME;
   if (usuallyCaches) return 'Make the two one atomic step: a single command, a script, or WATCH with MULTI.';
-  const overwrites =
-    isLostUpdate(wrongRowsIn(occurrence)) && writesAny(write.call, [{ table: read.call.touches[0] ?? '' }]);
-  return storesDocuments && overwrites
-    ? 'Change the document in one update, as with $inc, or put its old value into the filter and act on matchedCount.'
-    : 'Make the two one atomic step.';
+  return (storesDocuments ? remedyOfDocuments(read.call, write.call) : undefined) ?? 'Make the two one atomic step.';
+}
+
+/** From the shapes `find cards where _id = ?` and `update cards $set cents where _id = ?`. */
+function remedyOfDocuments(read: Call, write: Call): string | undefined {
+  const collection = mainTableOf(write);
+  if (!isAmong(collection, read.touches)) return undefined;
+  const keys = lookupKeysOf(read);
+  if (write.shape.startsWith('insert '))
+    return (
+      keys && `Add a unique index on ${keys.join(', ')} to ${collection}, or insert by an upsert with that filter.`
+    );
+  const [, edits] = /^(?:find and )?update \S+ (\$.+?)(?: where |$)/.exec(write.shape) ?? [];
+  if (edits === undefined) return undefined;
+  // Mongoose stamps each update, and the other operators work on the present value.
+  const fields =
+    /\$set ([^$]+)/
+      .exec(edits)?.[1]
+      ?.trim()
+      .split(', ')
+      .filter((one) => one !== 'updatedAt') ?? [];
+  const condition = fields.length > 0 ? `the old value of ${fields.join(', ')}` : 'the condition that the code checks';
+  return `Put ${condition} into the filter of that update, and refuse or repeat the request where it matches no document.`;
 }

@@ -1,6 +1,6 @@
 import { pairsIn } from '../instruments/effects/compare.ts';
 import { STEP } from '../instruments/effects/facts.ts';
-import { isAmong } from '../instruments/trace/call.ts';
+import { type Call, isAmong, mainTableOf } from '../instruments/trace/call.ts';
 import { type Occurrence, operationsOf } from './occurrence.ts';
 import { conditionOf } from './traits.ts';
 import { isLostUpdate, writesAny, wrongRowsIn } from './wrong-rows.ts';
@@ -37,5 +37,12 @@ export function stoppingTableIn(occurrence: Occurrence): string | undefined {
   const [table] = conditionOf(occurrence, 1);
   if (!table || damage.length === 0 || !damage.every((one) => one.kind === 'extra' && isSpared(one))) return undefined;
   const isStopped = callsAsSecond.flat().every((call) => call.isEmpty || !writesAny(call, [{ table }]));
-  return isStopped ? (staleRead?.call.touches[0] ?? table) : undefined;
+  return isStopped ? (staleRead && contestedTableOf(staleRead.call, occurrence)) || table : undefined;
+}
+
+/** The table of a read that a request of its race writes. A join or a subquery names others too. */
+export function contestedTableOf(read: Call, { requests = [] }: Occurrence): string {
+  const written = requests.flatMap(({ calls }) => calls.flatMap(({ writes }) => writes));
+  const main = mainTableOf(read);
+  return [main, ...read.touches].find((table) => isAmong(table, written)) ?? main;
 }

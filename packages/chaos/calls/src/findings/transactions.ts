@@ -1,5 +1,5 @@
 import { type CallStep, hasCall } from '../cases/steps.ts';
-import { type Call, isAmong } from '../instruments/trace/call.ts';
+import { type Call, isAmong, mainTableOf } from '../instruments/trace/call.ts';
 import type { Occurrence } from './occurrence.ts';
 import { harmfulFailureIn, writesAny, wrongRowsIn } from './wrong-rows.ts';
 
@@ -22,7 +22,7 @@ export function releasedLockIn(occurrence: Occurrence): ReleasedLock | undefined
   for (const lock of steps.filter(({ call }) => locksRows(call) && !call.isEmpty && call.outcome === 'ok')) {
     // A read that is stale before the lock begins would stay so under a longer lock.
     if (staleRead?.lane === lock.lane && steps.indexOf(staleRead) < steps.indexOf(lock)) continue;
-    const [table = ''] = lock.call.touches;
+    const table = mainTableOf(lock.call);
     const locksTable = ({ call }: CallStep): boolean => locksRows(call) && isAmong(table, call.touches);
     const end = steps
       .slice(steps.indexOf(lock))

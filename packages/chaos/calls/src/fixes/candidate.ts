@@ -2,7 +2,7 @@ import type { FixChange, Repair } from '@qflow/core';
 import { traitsOf } from '@qflow/protocols';
 import { difference, uniq, uniqBy } from 'es-toolkit';
 import type { CaseRequest } from '../cases/case.ts';
-import { type Call, countOf } from '../instruments/trace/call.ts';
+import { type Call, countOf, isSame } from '../instruments/trace/call.ts';
 import { isStatement } from '../instruments/trace/statement.ts';
 
 /** One change of one request, at a call. */
@@ -13,6 +13,8 @@ export interface Change {
   readonly call: Call;
   /** Of a transaction. */
   readonly last?: Call;
+  /** Of a lock: the last write that it protects. */
+  readonly write?: Call;
   /** Of an index. */
   readonly columns?: readonly string[];
 }
@@ -35,6 +37,18 @@ export function areInOneTransaction(request: CaseRequest, first: Call, last: Cal
   return own.includes(last) && own.every(({ isInTransaction }) => isInTransaction);
 }
 
+/** The calls of the transaction that a call is in, with its BEGIN and its end. Outside a transaction, that is the call alone. */
+export function transactionOf({ calls }: CaseRequest, call: Call): readonly Call[] {
+  const own = calls.filter(({ connection, to }) => connection === call.connection && to === call.to);
+  const place = own.indexOf(call);
+  const start = own.findLastIndex((one, at) => at < place && !one.isInTransaction) + 1;
+  const end = own.findIndex((one, at) => at >= place && !one.isInTransaction);
+  return own.slice(start, end < 0 ? undefined : end + 1);
+}
+
+export const firstStatementBeside = (request: CaseRequest, call: Call): Call =>
+  transactionOf(request, call).find(isStatement)!;
+
 /** Whether its request has an open transaction on another connection meanwhile. */
 function isBesideTransaction({ calls }: CaseRequest, call: Call): boolean {
   const others = calls
@@ -50,6 +64,31 @@ export function transactionAround(request: CaseRequest, lane: 0 | 1, first: Call
     (call) => isStatement(call) && isBesideTransaction(request, call),
   );
   return { kind: 'open-transaction', lane, request, call: first, last: beside.at(-1)! };
+}
+
+/** Such a repair lets both requests of a race run, and gives the loser an error. */
+export const refusesLoser = ({ changes }: Candidate): boolean =>
+  changes.some(({ kind }) => kind === 'unique-index' || kind === 'serializable');
+
+/**
+ * The same repair for the requests of another case. Undefined where it does not apply to them, or where the proxy would change a request
+ * that the repair has no line for: a proxy knows only shapes.
+ */
+export function carriedOver({ name, changes }: Candidate, requests: readonly CaseRequest[]): Candidate | undefined {
+  const own = requests.flatMap((request, lane) =>
+    changes.flatMap((change): Change | [] => {
+      const find = (wanted: Call | undefined) => wanted && request.calls.find((one) => isSame(one, wanted));
+      const [call, last] = [find(change.call), find(change.last)];
+      if (change.request.name !== request.name || call === undefined || (change.last && !last)) return [];
+      return { ...change, lane: lane === 0 ? 0 : 1, request, call, ...(last && { last }) };
+    }),
+  );
+  const shapes = own.flatMap(({ kind, call }) => (kind === 'unique-index' ? [] : call.shape));
+  const isSerializable = own.some(({ kind }) => kind === 'serializable');
+  const isChangedUnasked = (request: CaseRequest): boolean =>
+    !own.some((one) => one.request === request) &&
+    (isSerializable || request.calls.some(({ shape }) => shapes.includes(shape)));
+  return own.length === 0 || requests.some(isChangedUnasked) ? undefined : { name, changes: own };
 }
 
 /** The part of a candidate that the proxies carry out. */

@@ -20,9 +20,13 @@ test('one transaction goes around the writes, but not around an earlier stamp', 
   expect(changesOf(sqlCalls(stamp, order, invoice))).toEqual([[order, invoice]]);
 });
 
-test('writes that share a transaction, or that have a charge between them, get none', () => {
-  const [first, last] = sqlCalls(order, invoice) as [Call, Call];
-  const charge = { ...first, protocol: 'http', isDurable: true } as const;
+test('writes that share a transaction get none', () => {
+  expect(changesOf(sqlCalls('begin', order, invoice, 'commit'))).toEqual([]);
+});
 
-  expect([changesOf(sqlCalls('begin', order, invoice, 'commit')), changesOf([first, charge, last])]).toEqual([[], []]);
+test('a narrower transaction leaves the last write out, which may be that of a session', () => {
+  expect(changesOf(sqlCalls(order, invoice, stamp))).toEqual([
+    [order, stamp],
+    [order, invoice],
+  ]);
 });

@@ -1,70 +1,176 @@
-import type { FixChange, Frame } from '@qflow/core';
-import { isEqual, uniqWith } from 'es-toolkit';
-import type { Findings } from '../findings/findings.ts';
-import { type Change, callsBetween } from './candidate.ts';
-import type { Success } from './trial.ts';
-import { codeOf, hasExplicitCommits } from './wording.ts';
+/**
+ * Finds the lines of a repair before it is tried, since the lines decide what has to be tried.
+ *
+ * A transaction from the read in `load()` to the write in `save()` is a block of their common caller. That block also has all other calls
+ * of those two functions, so the repair grows to them. A lock on a line that other code runs too moves to its caller, as a query of its own.
+ */
+import type { Frame } from '@qflow/core';
+import { isEqual } from 'es-toolkit';
+import type { CaseRequest } from '../cases/case.ts';
+import type { Site } from '../findings/locator.ts';
+import type { Line } from '../instruments/code/sources.ts';
+import type { Call } from '../instruments/trace/call.ts';
+import { isStatement } from '../instruments/trace/statement.ts';
+import { privateDepthOf } from './callers.ts';
+import { type Candidate, type Change, callsBetween, firstStatementBeside, transactionOf } from './candidate.ts';
 
-/** A change that has worked, with its lines and in the terms of their library. */
-export async function located(
-  { kind, request, call, last }: Change,
-  names: Success['names'],
-  findings: Pick<Findings, 'siteOf'>,
-): Promise<FixChange> {
-  const { frames, source, library } = await findings.siteOf(request, call);
-  if (last === undefined) {
-    const subject =
-      kind === 'unique-index' && names !== undefined
-        ? { table: names.table, columns: [...names.columns] }
-        : { table: call.touches[0] ?? '', call: call.shape };
-    return { kind, ...frames[0], ...subject, library, code: codeOf({ kind, library, ...subject }, call, source) };
-  }
-  const [from, until] = spanOf(frames, (await findings.siteOf(request, last)).frames);
-  const commits: Frame[] = [];
-  for (const one of hasExplicitCommits(library) ? callsBetween(request, call, last) : [])
-    if (one.kind === 'commit' && one.to === call.to)
-      commits.push(...(await findings.siteOf(request, one)).frames.slice(0, 1));
-  return {
-    kind,
-    ...from,
-    ...(until && { until }),
-    ...(commits.length > 0 && { commits: uniqWith(commits, isEqual) }),
-    library,
-    code: codeOf({ kind, library }, call),
-  };
+export interface PlacedChange extends Change {
+  readonly site: Site;
+  /** The line to change. Absent where no stack has a line of the entry. */
+  readonly line: Line | undefined;
+  /** Of a transaction. */
+  readonly until?: Line | undefined;
+  readonly commits?: readonly Line[];
+  /** The lines within it that other code runs too. */
+  readonly shared?: readonly Line[];
+  /** Its line leads to further calls on that side, in a function of the project. */
+  readonly isWide: { readonly before: boolean; readonly after: boolean };
+  /** No line of this entry alone can take it. */
+  readonly isMisplaced: boolean;
 }
 
-/** A transaction is a block of one function, so its lines are those of the innermost function that leads to both calls. */
-export function spanOf(
-  first: readonly Frame[],
-  last: readonly Frame[],
-): readonly [from?: Frame | undefined, until?: Frame | undefined] {
-  for (const [depth, from] of first.entries()) {
-    // Only their callers tell two functions without a name apart.
-    const until = last.find(
-      ({ file, function: name }, own) =>
-        file === from.file &&
-        name === from.function &&
-        (name !== undefined || isEqual(last.slice(own + 1), first.slice(depth + 1))),
-    );
-    // One helper that sends both calls on the same line is no such function.
-    if (until !== undefined && (from.line ?? 0) < (until.line ?? 0)) return [from, until];
-  }
-  return [first[0], last[0]];
+export interface PlacedCandidate extends Candidate {
+  readonly changes: readonly PlacedChange[];
 }
 
-/** Whether one transaction has all lines of another, and more. */
-export function contains(outer: FixChange, inner: FixChange): boolean {
-  const frames = [outer, outer.until, inner, inner.until];
-  const [from = 0, until = 0, ownFrom = 0, ownUntil = 0] = frames.map((frame) => frame?.line);
-  const isOneFunction = frames.every(
-    (frame) => frame && frame.file === outer.file && frame.function === outer.function,
-  );
-  return (
-    outer.kind === inner.kind &&
-    isOneFunction &&
-    from <= ownFrom &&
-    until >= ownUntil &&
-    until - from > ownUntil - ownFrom
-  );
+export interface Code {
+  siteOf(request: CaseRequest, call: Call): Promise<Site>;
+  sendersOf(shape: string): readonly string[];
+}
+
+const NARROW = { before: false, after: false };
+
+const isSameLine = (one: Frame, other: Frame): boolean => one.file === other.file && one.line === other.line;
+
+export class Places {
+  readonly #code: Code;
+  readonly #candidate: Candidate;
+
+  constructor(code: Code, candidate: Candidate) {
+    this.#code = code;
+    this.#candidate = candidate;
+  }
+
+  async find(): Promise<PlacedCandidate> {
+    const changes: PlacedChange[] = [];
+    for (const change of this.#candidate.changes) {
+      const site = await this.#siteOf(change.request, change.call);
+      const plain = { ...change, site, line: site.lines[0], isWide: NARROW, isMisplaced: false };
+      if (change.kind === 'unique-index') changes.push(plain);
+      else changes.push(await (change.kind === 'lock' ? this.#lock(plain) : this.#transaction(plain)));
+    }
+    return { name: this.#candidate.name, changes };
+  }
+
+  async #lock(lock: PlacedChange): Promise<PlacedChange> {
+    const { request, call, site, lane } = lock;
+    if (site.lines.length === 0) return lock;
+    const [common] = commonDepthsOf(site.lines, (await this.#siteOf(request, lock.write!)).lines) ?? [];
+    const depth = await this.#privateDepthOf(call, site, common);
+    const line = site.lines[depth];
+    if (line === undefined) return { ...lock, isMisplaced: true };
+    if (depth === 0) return lock;
+    const isWide = { before: true, after: false };
+    if (this.#candidate.changes.some((one) => one.lane === lane && one.last)) return { ...lock, line, isWide };
+    // A lock ahead of that line has to be in the transaction of the read, so the shared function must not begin that.
+    const edge = await this.#edgeOf(request, call, line, 'before');
+    const start = firstStatementBeside(request, call);
+    const end = transactionOf(request, call).at(-1)!;
+    const isInner =
+      start === edge ? await this.#passes(request, end, line) : !transactionOf(request, call).includes(edge);
+    return isInner ? { ...lock, isMisplaced: true } : { ...lock, line, isWide };
+  }
+
+  async #transaction(change: PlacedChange): Promise<PlacedChange> {
+    const { request, site } = change;
+    const { lines: ofLast } = await this.#siteOf(request, change.last!);
+    if (site.lines.length + ofLast.length === 0) return change;
+    const [from, to] = commonDepthsOf(site.lines, ofLast) ?? [];
+    if (from === undefined || to === undefined) return { ...change, until: ofLast[0], isMisplaced: true };
+    const inner = { ...change, line: site.lines[from], until: ofLast[to] };
+    const depth = await this.#privateDepthOf(change.call, site, from);
+    const [line, until] = depth > from ? [site.lines[depth], site.lines[depth]] : [inner.line, inner.until];
+    const isWide = { before: line !== site.lines[0], after: until !== ofLast[0] };
+    // A transaction that exists gets its level where it begins.
+    const isOpen = transactionOf(request, change.call).includes(change.last!);
+    if (line === undefined || until === undefined || (depth > from && isOpen)) return { ...inner, isMisplaced: true };
+    if (isOpen) return inner;
+
+    const call = isWide.before ? await this.#edgeOf(request, change.call, line, 'before') : change.call;
+    const last = isWide.after ? await this.#edgeOf(request, change.last!, until, 'after') : change.last!;
+    const { commits, shared } = await this.#commitsOf({ ...change, call, last }, line);
+    const handed = depth > 0 && !['django', 'sqlalchemy'].includes(site.manager) ? site.lines.slice(0, 1) : [];
+    return { ...change, call, last, line, until, isWide, commits, shared: [...handed, ...shared] };
+  }
+
+  /** With the other libraries, a block around the calls takes the place of their commits. */
+  async #commitsOf({ request, call, last, site }: PlacedChange, line: Line) {
+    const [commits, shared]: [Line[], Line[]] = [[], []];
+    const between = ['sqlalchemy', 'sql'].includes(site.manager) ? callsBetween(request, call, last!) : [];
+    for (const one of between.filter(({ kind, to }) => kind === 'commit' && to === call.to)) {
+      const own = await this.#siteOf(request, one);
+      const [first] = own.lines;
+      if (first === undefined || !/\bcommit\b/i.test(first.source)) continue;
+      commits.push(first);
+      const helpers = own.lines.findIndex(({ frame }) => isInFunctionOf(frame, line.frame));
+      if (helpers > 0 && privateDepthOf(own, { helpers, tried: [own], hasOtherSenders: false }) > 0) shared.push(first);
+    }
+    return { commits, shared };
+  }
+
+  /** Without the lines at which middlewares and decorators run the handler. */
+  async #siteOf(request: CaseRequest, call: Call): Promise<Site> {
+    const site = await this.#code.siteOf(request, call);
+    const lines = site.lines.filter(({ runsHandler }) => !runsHandler);
+    return { ...site, lines, isDirect: site.isDirect && lines[0] === site.lines[0] };
+  }
+
+  async #privateDepthOf({ shape }: Call, site: Site, helpers = site.lines.length): Promise<number> {
+    const tried: Site[] = [];
+    for (const { request, call } of this.#candidate.changes) tried.push(await this.#siteOf(request, call));
+    const names = this.#candidate.changes.map(({ request }) => request.name);
+    const hasOtherSenders = this.#code.sendersOf(shape).some((name) => !names.includes(name));
+    return privateDepthOf(site, { helpers, tried, hasOtherSenders });
+  }
+
+  async #passes(request: CaseRequest, call: Call, line: Line): Promise<boolean> {
+    return (await this.#siteOf(request, call)).lines.some(({ frame }) => isSameLine(frame, line.frame));
+  }
+
+  /** The outermost statement on one side of a call that the same line leads to. Each probe is a run, so this is a binary search. */
+  async #edgeOf(request: CaseRequest, call: Call, line: Line, side: 'before' | 'after'): Promise<Call> {
+    const all = request.calls.filter((one) => isStatement(one) && one.to === call.to && one.isOfJob === call.isOfJob);
+    const place = all.indexOf(call);
+    const outwards = side === 'before' ? all.slice(0, place + 1).reverse() : all.slice(place);
+    let [inside, outside] = [0, outwards.length];
+    while (outside - inside > 1) {
+      const middle = Math.floor((inside + outside) / 2);
+      if (await this.#passes(request, outwards[middle]!, line)) inside = middle;
+      else outside = middle;
+    }
+    return outwards[inside] ?? call;
+  }
+}
+
+export const isInFunctionOf = (one: Frame, other: Frame): boolean =>
+  one.file === other.file && one.function === other.function;
+
+/** The depths of the innermost function that leads to both calls, in each of their stacks. */
+export function commonDepthsOf(
+  first: readonly Pick<Line, 'frame'>[],
+  last: readonly Pick<Line, 'frame'>[],
+): readonly [number, number] | undefined {
+  const callersOf = (lines: typeof first, depth: number) => lines.slice(depth + 1).map(({ frame }) => frame);
+  for (const [depth, { frame: from }] of first.entries()) {
+    const own = last.findIndex(({ frame: until }, at) => {
+      if (!isInFunctionOf(until, from)) return false;
+      const hasSameCallers = isEqual(callersOf(last, at), callersOf(first, depth));
+      // One line that leads to two other functions only dispatches, and one helper may send both calls for different callers.
+      if (isSameLine(from, until)) return hasSameCallers && Math.min(depth, at) === 0;
+      // Only their callers tell two functions without a name apart.
+      return (from.line ?? 0) < (until.line ?? 0) && (from.function !== undefined || hasSameCallers);
+    });
+    if (own >= 0) return [depth, own];
+  }
+  return undefined;
 }

@@ -78,3 +78,9 @@ test('a lock inside the transaction of the write needs nothing else', () => {
 
   expect(lock!.changes.map(({ kind }) => kind)).toEqual(['lock', 'lock']);
 });
+
+test('SERIALIZABLE begins at the first statement of the transaction', () => {
+  const [candidate] = candidatesOf(sqlCalls('begin', SESSION, 'select count(*) from boards', INSERT, 'commit'));
+
+  expect(candidate!.changes[0]).toMatchObject({ kind: 'serializable', call: { shape: SESSION } });
+});

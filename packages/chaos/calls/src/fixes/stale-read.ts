@@ -10,18 +10,28 @@ const MOST_TRIES = 8;
 
 type Hold = NonNullable<Rerun['hold']>;
 
+const isCheckOf = ({ kind, touches }: Call, written: readonly string[]): boolean =>
+  kind === 'read' && touches.some((one) => isAmong(one, written));
+
 /** The calls of the held request up to its hold: its commits, and its reads of tables that the other request writes. */
 function pointsBefore({ requests = [] }: Occurrence, { held, point }: Hold): readonly Call[] {
   const calls = requests[held]?.calls ?? [];
   const written = requests[1 - held]?.calls.flatMap(({ writes }) => writes) ?? [];
-  const isCheck = ({ kind, touches }: Call): boolean => kind === 'read' && touches.some((one) => isAmong(one, written));
   return calls
     .slice(0, calls.findIndex((call) => isSame(call, point)) + 1)
-    .filter((call) => call.isOfJob === point.isOfJob && (call.isDurable || isCheck(call)));
+    .filter((call) => call.isOfJob === point.isOfJob && (call.isDurable || isCheckOf(call, written)));
 }
 
 export const checksBefore = (occurrence: Occurrence, hold: Hold): readonly Call[] =>
   pointsBefore(occurrence, hold).filter(({ kind }) => kind === 'read');
+
+/** Under a snapshot, as in InnoDB, a read may be stale although it follows the hold. */
+export function checkAfter({ requests = [] }: Occurrence, { held, point }: Hold): Call | undefined {
+  const calls = requests[held]?.calls ?? [];
+  const written = requests[1 - held]?.calls.flatMap(({ writes }) => writes) ?? [];
+  const later = calls.slice(calls.findIndex((call) => isSame(call, point)) + 1);
+  return later.find((call) => point.isInTransaction && isCheckOf(call, written));
+}
 
 /**
  * Finds the read that goes stale in a race: the earliest one after which a hold shows that race.

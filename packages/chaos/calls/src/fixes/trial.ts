@@ -1,4 +1,6 @@
 import type { TriedFix } from '@qflow/core';
+import { traitsOf } from '@qflow/protocols';
+import { uniq } from 'es-toolkit';
 import type { Attempt, Rerun, RerunOptions } from '../cases/case.ts';
 import { EditRefused } from '../cases/data.ts';
 import type { Violation } from '../cases/violation.ts';
@@ -6,7 +8,7 @@ import type { Occurrence } from '../findings/occurrence.ts';
 import type { Instruments } from '../instruments/harness/instruments.ts';
 import { type Call, countOf, isAmong, isSame } from '../instruments/trace/call.ts';
 import { isFailure } from '../judge/levels.ts';
-import { type Candidate, type Change, repairOf } from './candidate.ts';
+import { type Candidate, type Change, firstStatementBeside, refusesLoser, repairOf } from './candidate.ts';
 import { isStoppedAsSecond } from './stale-read.ts';
 
 type NewError = NonNullable<TriedFix['newErrors']>[number];
@@ -16,8 +18,14 @@ export interface FailedCase {
   readonly rerun: Rerun;
 }
 
+/** A single run cannot show a failure that comes by chance, or one that only further reads reveal. */
+export const canRerun = ({ violation }: Occurrence, rerun: Rerun | undefined): rerun is Rerun =>
+  rerun?.scenario.origin.isRewound === true &&
+  !rerun.scenario.origin.isFresh &&
+  violation.rule !== 'unrepeated' &&
+  !violation.isRaisedByRead;
+
 export interface Success {
-  readonly changes: readonly Change[];
   readonly newErrors: readonly NewError[];
   /** Of its index, as the server spells them. */
   readonly names?: { readonly table: string; readonly columns: readonly string[] } | undefined;
@@ -28,8 +36,9 @@ export interface Success {
  *
  * 1. Each of these cases passes, and the check that refuses in a serial order does so there too. With an index or SERIALIZABLE,
  *    the loser of a race may get their error instead.
- * 2. Two further holds show no new failure, and not the finding. One follows the changed call, since a new lock may deadlock with one
+ * 2. Further holds show no new failure, and not the finding. One follows the changed call, since a new lock may deadlock with one
  *    that the other request takes first. One follows the last commit before that call, where the race may begin already.
+ *    On MySQL, one follows the first statement of the transaction, since its snapshot dates from there.
  * 3. The runs without a race or a fault end as before.
  */
 export class Trial {
@@ -68,7 +77,7 @@ export class Trial {
     }
     this.#mayBeChance = !(await rerun.keepsReferences(prepare));
     if (this.#mayBeChance) return undefined;
-    return { changes: this.#candidate.changes, newErrors: [...this.#newErrors], names: this.#names };
+    return { newErrors: [...this.#newErrors], names: this.#names };
   }
 
   #furtherHolds() {
@@ -79,7 +88,8 @@ export class Trial {
       if (change === undefined) return [];
       const { call, request } = change;
       const commit = request.calls.slice(0, request.calls.indexOf(call)).findLast(({ isDurable }) => isDurable);
-      return [...(commit ? [commit] : []), call].flatMap((point) => (hasRun(held, point) ? [] : { held, point }));
+      const snapshot = call.protocol === 'mysql' ? firstStatementBeside(request, call) : undefined;
+      return uniq([commit, snapshot, call]).flatMap((point) => (point && !hasRun(held, point) ? { held, point } : []));
     });
   }
 
@@ -99,9 +109,8 @@ export class Trial {
   #bothPassCheck({ steps }: Attempt): boolean {
     const [{ occurrence }] = this.#cases;
     const { requests = [], callsAsSecond = [], violation } = occurrence;
-    const letsBothRun = this.#candidate.changes.some(({ kind }) => kind === 'unique-index' || kind === 'serializable');
     if (
-      letsBothRun ||
+      refusesLoser(this.#candidate) ||
       violation.rule === 'error-in-race' ||
       ![0, 1].every((lane) => isStoppedAsSecond(occurrence, lane))
     )
@@ -119,7 +128,11 @@ export class Trial {
   #newErrorOf(violation: Violation, { steps }: Attempt): NewError | undefined {
     if (violation.rule !== 'error-in-race') return undefined;
     const sender = Number(violation.sender === 'B');
-    const { error } = steps.findLast(({ lane, call }) => lane === sender && call?.error)?.call ?? {};
+    const failed = steps.findLast(({ lane, call }) => lane === sender && call?.outcome === 'error')?.call;
+    // The trace of MongoDB has no causes, and only the index can refuse an insert that has worked before.
+    const isRefusedDocument = failed && traitsOf(failed.protocol).storesDocuments && failed.shape.startsWith('insert ');
+    const { error = isRefusedDocument ? 'duplicate' : undefined } =
+      steps.findLast(({ lane, call }) => lane === sender && call?.error)?.call ?? {};
     const has = (wanted: Change['kind']): boolean => this.#candidate.changes.some(({ kind }) => kind === wanted);
     if (error === 'duplicate' && has('unique-index')) return 'duplicate';
     // MySQL makes SERIALIZABLE from shared locks, so its conflicts are deadlocks. One retry serves both errors.

@@ -11,6 +11,8 @@ export interface Selection {
   readonly patterns?: readonly string[] | undefined;
   /** The names of the project's own tests to run. */
   readonly tests?: readonly string[] | undefined;
+  /** The other tests run once too, but get no cases. */
+  readonly runsAllTests?: boolean | undefined;
   /** Only the endpoints that they affect are tested. */
   readonly changes?: Changes | undefined;
   /** One of the shards, or of the jobs of traffic, from 0. */

@@ -1,81 +1,116 @@
-import { join, resolve } from 'node:path';
-import { argumentsOfRerun, type ChaosTestResults, Misuse, printRerun, selectionOf } from '@qflow/core';
-import { findingsOfRun } from '@qflow/report';
-import { readHistory, readResult, runsCompared } from '@qflow/runner/results';
+import { type ChaosTestResults, hasVerdict, Misuse, unitsOf } from '@qflow/core';
+import { detailsOf } from '@qflow/report';
 import { exitCodes, type Io } from '@qflow/runner/terminal';
-import { type Repeat, repeatsOfGroup } from './again-group.ts';
+import { type Known, type Stage, storedFinding } from './again-stored.ts';
 
 export interface AgainFlags {
   readonly in: string;
 }
 
-function* resultsIn(directories: readonly string[]): Iterable<ChaosTestResults> {
-  for (const directory of directories) {
-    const result = readResult(join(directory, 'result.json'));
-    if (result !== undefined) yield result;
-  }
-}
-
-/** The finding in the last result that has it, with that run and the earlier ones. So a run that has passed since hides none. */
-function storedFinding(id: string, flags: AgainFlags, io: Io) {
-  const { runs } = readHistory(resolve(io.workingDirectory, flags.in), runsCompared);
-  if (runs.length === 0) throw new Misuse('--in', `no run was kept in ${flags.in}; name another directory with --in`);
-  const directories = [...new Set(runs.map((run) => run.directory).reverse())];
-  for (const [place, directory] of directories.entries()) {
-    const path = join(directory, 'result.json');
-    const result = readResult(path);
-    const found = result ? findingsOfRun(result).filter((finding) => finding.id.startsWith(id)) : [];
-    if (found.length > 1)
-      throw new Misuse(id, `several findings begin with "${id}"; name one of ${found.map((one) => one.id).join(', ')}`);
-    const [finding] = found;
-    if (finding === undefined) continue;
-    const [shown] = finding.occurrences;
-    const { rerun } = shown.detail;
-    if (rerun === undefined) throw new Misuse(id, `${path} has no command that repeats ${id}`);
-    const selection = selectionOf(shown);
-    if (argumentsOfRerun(rerun, selection).some((word) => word.includes('***')))
-      throw new Misuse(id, `a secret is masked in the command; put it back, and run: ${finding.again}`);
-    return { finding, first: { rerun, selection }, results: resultsIn(directories.slice(place)) };
-  }
-  throw new Misuse(id, `no result in ${flags.in} has the finding "${id}"; the summary of a run prints each id`);
-}
+/** Runs another command line, and gives its exit code. */
+type Main = (words: readonly string[], own: Partial<Io>) => Promise<number>;
 
 /**
  * Tests the fix of a finding, and gives the exit code.
  *
  * Its stored case runs first, since that fails soonest. A pass of that case shows little: a second check without a lock only moves
- * the race behind another call. So all cases of the paths of its group run then, and they decide.
+ * the race behind another call, and a new lock may break other callers. So all cases of the paths of its group run then, after all of
+ * the project's tests, and they decide.
  * @param id or its beginning
+ * @param typed the run of its paths, as a log has it. It stands in for the results.
  * @throws Misuse
  */
 export async function again(
   id: string,
+  typed: readonly string[],
   flags: AgainFlags,
   io: Io,
-  main: (words: readonly string[]) => Promise<number>,
+  main: Main,
 ): Promise<number> {
-  const { finding, first, results } = storedFinding(id, flags, io);
-  const lineOf = ({ rerun, selection }: Repeat): string => printRerun(rerun, selection);
-  const others = repeatsOfGroup(finding.id, results).filter((one) => lineOf(one) !== lineOf(first));
-  const repeat = (one: Repeat): Promise<number> => {
-    io.error(`${lineOf(one)}\n`);
-    return main(argumentsOfRerun(one.rerun, one.selection));
-  };
-
-  const ofCase = await repeat(first);
-  if (others.length === 0 || (ofCase !== exitCodes.done && ofCase !== exitCodes.open)) return ofCase;
-  io.error('\nThat case does not fail now, but a fix may only move a bug. All cases of its paths run next.\n');
-  let exitCode: number = exitCodes.done;
-  for (const one of others) {
-    const own = await repeat(one);
-    if (own === exitCodes.failed)
-      io.error(`\nThe paths of ${finding.id} still fail. The findings above tell whether by this bug or by another.\n`);
-    if (own === exitCodes.open) exitCode = own;
-    else if (own !== exitCodes.done) return own;
+  const known = knownOf(id, typed, flags, io);
+  const { ofCase, ofPaths } = known;
+  if (ofCase === undefined) return runPaths(known, io, main);
+  io.error(`${ofCase.line}\n`);
+  if (ofPaths.length === 0) return main(ofCase.words, {});
+  // A fix often removes the case, and its run then ends without a verdict. That is no news for the user.
+  const said: string[] = [];
+  const exitCode = await main(ofCase.words, { out: (text) => said.push(text), columns: () => undefined });
+  if (exitCode !== exitCodes.done && exitCode !== exitCodes.open) {
+    for (const text of said) io.out(text);
+    return exitCode;
   }
-  if (exitCode === exitCodes.open)
-    io.error(
-      `\nThese cases gave no verdict, so ${finding.id} may remain. Remove the cause above, or start a full run.\n`,
+  io.error('\nThat case does not fail now, but a fix may only move a bug. All cases of its paths run next.\n');
+  return runPaths(exitCode === exitCodes.open ? known : { ...known, paths: [] }, io, main);
+}
+
+function knownOf(id: string, typed: readonly string[], flags: AgainFlags, io: Io): Known {
+  if (typed.length > 0 && typed[0] !== 'test' && typed[0] !== 'run')
+    throw new Misuse(
+      '--',
+      'the words after "--" have to begin with "test" or "run"; copy the whole line after "Repeat:"',
     );
-  return exitCode;
+  const stored = storedFinding(id, flags.in, io.workingDirectory);
+  if (stored instanceof Misuse && typed.length === 0) throw stored;
+  const ofLog = { words: typed, line: `No result in ${flags.in} has ${id}, so all cases of its paths run.` };
+  const known = stored instanceof Misuse ? { id, ofPaths: [ofLog], failedTests: [], paths: [] } : stored;
+  const { words, line } = known.ofCase ?? { words: typed, line: typed.join(' ') };
+  if (words.some((word) => word.includes('***')))
+    throw new Misuse(id, `a secret is masked in the command; put it back, and run: ${line}`);
+  return known;
+}
+
+async function runPaths(known: Known, io: Io, main: Main): Promise<number> {
+  const { id } = known;
+  const results: ChaosTestResults[] = [];
+  const end = (exitCode: number, text: string): number => {
+    io.error(`\n${text}\n`);
+    return exitCode;
+  };
+  let isOpen = false;
+  for (const stage of known.ofPaths) {
+    io.error(`${stage.line}\n`);
+    const exitCode = await main(withAllTests(stage), { onResult: (result) => results.push(result) });
+    if (exitCode === exitCodes.failed)
+      return end(exitCode, `The paths of ${id} still fail. The findings above tell whether by this bug or by another.`);
+    if (exitCode !== exitCodes.done && exitCode !== exitCodes.open) return exitCode;
+    isOpen ||= exitCode === exitCodes.open;
+  }
+  const broken = failedTestsIn(results).filter((test) => !known.failedTests.includes(test));
+  if (broken.length > 0)
+    return end(
+      exitCodes.failed,
+      `The fix of ${id} does not pass, since these tests now fail:\n  ${broken.join('\n  ')}`,
+    );
+  if (isOpen)
+    return end(
+      exitCodes.open,
+      `These cases gave no verdict, so ${id} may remain. Remove the cause above, or start a full run.`,
+    );
+  const lost = known.paths.find((path) => !isStillWritten(path, results));
+  if (lost !== undefined)
+    return end(
+      exitCodes.open,
+      `The case of ${id} is gone, and ${lost.name} no longer makes all its writes (${lost.effect}). If that is intended, start a full run.`,
+    );
+  return exitCodes.done;
+}
+
+/** The first `--` begins the command of the tests, so the flag goes before the first `--test`. */
+function withAllTests({ words }: Stage): readonly string[] {
+  const place = words.indexOf('--test');
+  const isOwn = place >= 0 && !words.slice(0, place).includes('--');
+  return isOwn ? words.toSpliced(place, 0, '--all-tests') : words;
+}
+
+const failedTestsIn = (results: readonly ChaosTestResults[]): readonly string[] =>
+  results.flatMap(detailsOf).flatMap(({ tests }) => [...(tests?.failed ?? []), ...(tests?.othersFailed ?? [])]);
+
+/** `lines` and `carts` of the effect `adds lines; raises carts.total`. A fix may write them in another way. */
+const tablesOf = (effect = ''): readonly string[] =>
+  effect.split(/[;,] /).map((part) => part.split(' ').at(-1)!.split('.')[0]!);
+
+function isStillWritten({ name, effect }: Known['paths'][number], results: readonly ChaosTestResults[]): boolean {
+  const units = results.flatMap(({ endpoints = [] }) => endpoints.flatMap(unitsOf));
+  const writesAll = (present: string | undefined) => tablesOf(effect).every((one) => tablesOf(present).includes(one));
+  return units.some((one) => one.name === name && hasVerdict(one) && writesAll(one.effect));
 }

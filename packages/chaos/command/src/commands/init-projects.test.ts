@@ -45,6 +45,11 @@ test.each([
     },
   ],
   [
+    'Prisma 8',
+    { 'package.json': { scripts: { start: 'node app.js' }, dependencies: { '@prisma/orm-postgres': '8' } } },
+    { before: 'npx prisma db init', services: { db: 'postgres' } },
+  ],
+  [
     'FastAPI in a folder',
     {
       'backend/pyproject.toml': 'dependencies = ["fastapi", "sqlalchemy", "asyncpg"]',

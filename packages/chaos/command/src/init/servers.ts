@@ -20,7 +20,7 @@ export const servers: readonly Server[] = [
     product: /^(postgres(ql)?|psql|pgsql|postgis|pgvector|timescaledb)$/,
     variables: /(^|_)(POSTGRES(QL)?_|PG_?(?=HOST|PORT|USER|PASS|DATA|UR|DSN))/,
     clients:
-      /^(pg|postgres(ql)?|pg-promise|pg-boss|slonik|graphile-worker|psycopg.*|asyncpg|pg8000)$|\/(postgres(ql)?|adapter-pg|pq|pgx|pgdriver)(\/v\d+)?$/,
+      /^(pg|postgres(ql)?|pg-promise|pg-boss|slonik|graphile-worker|psycopg.*|asyncpg|pg8000)$|\/(postgres(ql)?|adapter-pg|orm-postgres|pq|pgx|pgdriver)(\/v\d+)?$/,
   },
   {
     preset: 'mysql',
@@ -36,7 +36,8 @@ export const servers: readonly Server[] = [
     variable: 'MONGODB_URL',
     product: /^mongo(db(-community-server)?)?$/,
     variables: /(^|_)MONGO(DB)?_/,
-    clients: /^(mongodb|mongoose|mongoid|(flask-)?(pymongo|mongoengine)|motor|beanie)$|mongo-driver|data-mongodb/,
+    clients:
+      /^(mongodb|@prisma\/orm-mongo|mongoose|mongoid|(flask-)?(pymongo|mongoengine)|motor|beanie)$|mongo-driver|data-mongodb/,
   },
   {
     preset: 'redis',

@@ -1,7 +1,7 @@
 import { type History, isNodeEvent } from '@qflow/checkers';
 import * as z from 'zod';
 import type { Gated } from '../baseline/matching.ts';
-import type { CodePlace, Consequence, TriedFix } from './finding.ts';
+import type { CodePlace, Consequence, NotTried, TriedFix } from './finding.ts';
 
 /** One fault at one call, or one race. */
 export const caseSchema = z.strictObject({
@@ -28,6 +28,8 @@ export type CaseResult = z.infer<typeof caseSchema>;
 export const testsSchema = z.strictObject({
   passed: z.number(),
   failed: z.array(z.string()),
+  /** Under `--all-tests`: those that have failed, and that `--test` does not name. They leave the verdict alone. */
+  othersFailed: z.array(z.string()).optional(),
   /** How often their whole command ran. The workers run only some tests, and do not count. */
   runs: z.number(),
   /** The tests that write to a store, and send no request that an adapter sees. */
@@ -83,6 +85,7 @@ export type CaseFinding = Omit<Gated, 'id'> & {
   readonly summary: string;
   readonly cure: string;
   readonly fix?: TriedFix;
+  readonly notTried?: NotTried;
   readonly lanes: readonly string[];
   readonly steps: readonly CaseStep[];
   /** The fault-free run that `expected` is from, such as `A, then B`. */

@@ -44,10 +44,24 @@ const codePlaceSchema = frameSchema.extend({
   isCheck: z.literal(true).optional(),
   /** The nearest first. */
   callers: z.array(frameSchema).optional(),
+  /** Under `--since`: the innermost line of its stack that has changed. */
+  changed: frameSchema.optional(),
 });
 
 /** The libraries in whose terms a fix is given. `sql` stands for statements that the project writes itself. */
-const dataLibraries = ['django', 'sqlalchemy', 'prisma', 'typeorm', 'sequelize', 'drizzle', 'knex', 'sql'] as const;
+const dataLibraries = [
+  'django',
+  'sqlalchemy',
+  'prisma',
+  'prisma-8',
+  'typeorm',
+  'sequelize',
+  'drizzle',
+  'knex',
+  'mongoose',
+  'mongodb',
+  'sql',
+] as const;
 
 const fixChangeSchema = frameSchema.extend({
   /** A transaction begins at its line. `open-transaction` moves calls into one that their request already has on another connection. */
@@ -62,7 +76,17 @@ const fixChangeSchema = frameSchema.extend({
   until: frameSchema.optional(),
   /** The commits before that write, which have to go. */
   commits: z.array(frameSchema).optional(),
+  /** The line that sends the read of a lock, or the first statement of a serializable transaction, where that is not its own line. */
+  sentAt: frameSchema.optional(),
+  /** Lines on its way that other code runs too. They have to work as before for that code. */
+  shared: z.array(frameSchema).optional(),
+  /** Of a serializable transaction: it exists, and only gets that level. */
+  isOpen: z.literal(true).optional(),
+  /** Of a lock by a query of its own: later reads may still see an older snapshot, as on MySQL. */
+  hasSnapshot: z.literal(true).optional(),
   library: z.enum(dataLibraries),
+  /** The way in which that library is used there, such as `join` or `own query`. */
+  form: z.string().optional(),
   /** The change in the terms of that library, such as `select_for_update()`. */
   code: z.string(),
 });
@@ -72,6 +96,13 @@ const triedFixSchema = z.strictObject({
   changes: z.array(fixChangeSchema),
   /** The errors that the database then gives to the loser of a race, and that the application has to handle. */
   newErrors: z.array(z.enum(['duplicate', 'serialization'])).optional(),
+});
+
+/** The reason why a finding has only advice. */
+const notTriedSchema = z.strictObject({
+  cause: z.enum(['not-repeatable', 'no-repair', 'still-fails', 'outside-call', 'shared-code', 'no-time']),
+  /** As a sentence. */
+  why: z.string(),
 });
 
 /** One cause, however many cases and experiments have it. Its evidence stands in the failed checks of these experiments. */
@@ -94,6 +125,7 @@ const currentSchema = z.strictObject({
   /** The advice in words: the tried fix, or else the cause that the calls show. */
   cure: z.string().optional(),
   fix: triedFixSchema.optional(),
+  notTried: notTriedSchema.optional(),
   /** The line of the configuration that would excuse it, or the reason why it only warns. */
   excuse: z.string().optional(),
   /** The damage that the baseline file lacks, and whether its path was tested before. It holds no value. */
@@ -110,6 +142,7 @@ export type CodePlace = z.infer<typeof codePlaceSchema>;
 export type DataLibrary = (typeof dataLibraries)[number];
 export type FixChange = z.infer<typeof fixChangeSchema>;
 export type TriedFix = z.infer<typeof triedFixSchema>;
+export type NotTried = z.infer<typeof notTriedSchema>;
 export type Finding = z.infer<typeof findingSchema>;
 
 /** Whether a finding fails the run. @param from the lowest level that does, as `--fail-on` sets it */

@@ -85,6 +85,7 @@ function findingFrom(id: string, occurrences: FindingWithEvidence['occurrences']
     ...(ofCase?.tests && { tests: [...ofCase.tests] }),
     ...(cure !== undefined && { cure }),
     ...(ofCase?.fix && { fix: ofCase.fix }),
+    ...(ofCase?.notTried && { notTried: ofCase.notTried }),
     ...(ofCase?.excuse !== undefined && { excuse: ofCase.excuse }),
     ...(ofCase?.whyNew !== undefined && { whyNew: ofCase.whyNew }),
     ...(check.why !== undefined && { why: check.why }),

@@ -1,6 +1,21 @@
-import { type AnyBulkWriteOperation, BSON, type Collection, type Document, type MongoClient } from 'mongodb';
+import {
+  type AnyBulkWriteOperation,
+  BSON,
+  type Collection,
+  type Document,
+  type MongoClient,
+  MongoServerError,
+} from 'mongodb';
 import type { RowChange } from '../state/mirror.ts';
-import { editsOf, type OpenRewinder, refusedRows } from '../state/rewinder.ts';
+import {
+  ADDED_INDEX,
+  type AddedIndex,
+  bareName,
+  editsOf,
+  isNamed,
+  type OpenRewinder,
+  refusedRows,
+} from '../state/rewinder.ts';
 import { schemaRewinder } from '../state/schema-rewinder.ts';
 import { currentOperations, hasCode } from './client.ts';
 import { followCollections, type Table } from './collections.ts';
@@ -58,6 +73,16 @@ async function endTransactions(client: MongoClient): Promise<void> {
     await client.db('admin').command({ killAllSessionsByPattern: open.map(({ lsid }) => ({ lsid })) });
 }
 
+/** Adds none where the documents have duplicates already, or where these fields have an index that is not unique. */
+async function addUniqueIndex({ name, collection }: Table, columns: readonly string[]): Promise<readonly AddedIndex[]> {
+  const keys = Object.fromEntries(columns.map((column) => [column, 1]));
+  const drop = async () => void (await collection.dropIndex(ADDED_INDEX));
+  return collection.createIndex(keys, { name: ADDED_INDEX, unique: true }).then(
+    () => [{ table: bareName(name), columns, drop }],
+    (thrown) => (thrown instanceof MongoServerError ? [] : Promise.reject(thrown)),
+  );
+}
+
 /** A row is the BSON of a document. */
 export const rewindMongodb: OpenRewinder = async (url, mirror) => {
   const { client, databases, nameOf, tables, refresh, close } = await followCollections(
@@ -94,6 +119,10 @@ export const rewindMongodb: OpenRewinder = async (url, mirror) => {
         ).catch((thrown) => Promise.reject(hasCode(thrown, DUPLICATE_KEY) ? refusedRows(thrown) : thrown));
       },
     }),
+    async addUniqueIndex(name, columns) {
+      const named = tables().filter((table) => isNamed(table.name, name));
+      return (await Promise.all(named.map((table) => addUniqueIndex(table, columns)))).flat();
+    },
     close,
   };
 };

@@ -1,6 +1,7 @@
 import { remember } from '../sql/session.ts';
 import { parseSql, type Statement, unknownStatement } from '../sql/statement.ts';
 import type { Dialect } from '../sql/tokens.ts';
+import { MAX_SQL, MAX_TEXT } from '../wire/framer.ts';
 import { bindingOf, type Capabilities, encode, Fields, MAX_PAYLOAD, queryText } from './packets.ts';
 import type { Form } from './responses.ts';
 
@@ -10,8 +11,11 @@ const LAST_PREPARED = 0xffff_ffff;
 
 export interface Prepared {
   readonly statements: readonly Statement[];
-  /** Only of a statement that takes a named lock: its text, and the types of its last execution. */
+  /** Absent where it is too long to be read whole. */
   readonly sql?: string;
+  /** The start of its last execution that has bound types. */
+  typed?: string;
+  /** Only of a statement that takes a named lock: the types of its last execution. */
   types?: readonly number[];
   id?: number;
   parameters?: number;
@@ -59,13 +63,15 @@ export class Commands {
       case codes.prepare: {
         const added = {
           statements: parseSql(body.slice(1), dialect),
-          ...(/get_lock/i.test(body) && { sql: body.slice(1) }),
+          ...(body.length < MAX_SQL && { sql: body.slice(1) }),
         };
         remember(this.#prepared, LAST_PREPARED, added);
         return { form: 'prepared', name: 'prepare', prepared: added };
       }
       case codes.execute:
       case codes.bulk:
+        if (prepared?.parameters && code === codes.execute && bindingOf(body, prepared.parameters, capabilities).types)
+          prepared.typed = body.slice(0, MAX_TEXT);
         return {
           form: 'results',
           statements: prepared?.statements ?? [unknownStatement],
@@ -86,9 +92,9 @@ export class Commands {
     }
   }
 
-  /** The statements that a command executes, if they were prepared. */
-  readonly executedBy = (body: string): readonly Statement[] =>
-    (body.charCodeAt(0) === codes.execute && this.#prepared.get(new Fields(body, 1).int(4))?.statements) || [];
+  /** The prepared statement that a command executes. */
+  readonly executedBy = (body: string): Prepared | undefined =>
+    body.charCodeAt(0) === codes.execute ? this.#prepared.get(new Fields(body, 1).int(4)) : undefined;
 
   confirm(prepared: Prepared, facts: { readonly id: number; readonly parameters: number }): void {
     remember(this.#prepared, facts.id, Object.assign(prepared, facts));

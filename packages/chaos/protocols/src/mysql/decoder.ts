@@ -56,6 +56,10 @@ export function decoder(session: Session): Decoder {
         dialect: presentDialect(),
         isAutocommitOff: (status & statusFlags.autocommit) === 0,
         executedBy: commands.executedBy,
+        onKeptBack(prepared) {
+          prepared.unsent = prepared.typed;
+          tap.keepsRequests = true;
+        },
       });
 
   function* requests(): Grammar {

@@ -57,6 +57,28 @@ describe('MariaDB', needs(existsSync(mariadbd), 'MariaDB: apt-get install mariad
     expect(await count()).toBe(3);
   });
 
+  test('a prepared read locks its row under a repair, and no longer after it', async () => {
+    const [{ sql }, other] = [await open(link.port), await open(server.port)];
+    await other.sql('create table tills (id int primary key, cents int); insert into tills values (1, 7), (2, 8)');
+    const read = 'select cents from tills where id = ?';
+    async function readAndTry(id: number) {
+      await sql('begin');
+      const rows = await sql(read, [id]);
+      const lock = other.sql(`select * from tills where id = ${id} for update nowait`);
+      const isLocked = await lock.then(() => false).catch(() => true);
+      await sql('commit');
+      return [rows, isLocked];
+    }
+
+    await link.tap.repair!({ locks: [read], transactions: [] });
+    expect([await readAndTry(1), await readAndTry(2)]).toEqual([
+      [[{ cents: 7 }], true],
+      [[{ cents: 8 }], true],
+    ]);
+    await link.tap.repair!(null);
+    expect(await readAndTry(1)).toEqual([[{ cents: 7 }], false]);
+  });
+
   test('its own client has transactions without BEGIN, which DDL commits', async () => {
     const script =
       "set autocommit = 0; insert into notes values ('it\\'s'); commit; delete from notes; create table more (a int)";

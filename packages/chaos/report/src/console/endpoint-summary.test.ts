@@ -64,7 +64,7 @@ test('a finding is told once, with its source, within the width', () => {
       one after the other  200, 402 · cards: cents 40
       at the same time     200, 200 · cards: cents -20
 
-      Fix:    Use an upsert.
+      Fix (not tried): Use an upsert.
       Test:   test_spend
       Repeat: again id-spend
 

@@ -1,9 +1,26 @@
-import { type CaseFinding, type CodePlace, type FindingWithEvidence, failsRun, type Level } from '@qflow/core';
+import {
+  type CaseFinding,
+  type CodePlace,
+  type FindingWithEvidence,
+  failsRun,
+  type Level,
+  printRerun,
+} from '@qflow/core';
 import picocolors from 'picocolors';
 import { outlineOf, pictureOf } from '../cases/text.ts';
 import { placeWithCallers } from '../findings/callers.ts';
 import { endpointsOfGroup, furtherBugsIn, type Group } from '../findings/groups.ts';
-import { extentOf, fixLabel, frameText, levelWords, ofCaseIn, placeTexts } from '../findings/wording.ts';
+import { repeatsOfGroup } from '../findings/repeats.ts';
+import {
+  adviceText,
+  extentOf,
+  fixLabel,
+  fixText,
+  frameText,
+  levelWords,
+  ofCaseIn,
+  placeTexts,
+} from '../findings/wording.ts';
 import { withoutControls } from '../markup.ts';
 import { trailOf } from '../story/trail.ts';
 import { capital, firstOf, readable } from '../story/wording.ts';
@@ -17,8 +34,8 @@ export interface EntryOptions {
   readonly isVerbose?: boolean | undefined;
   /** The lowest level that fails the run. */
   readonly failsFrom?: Level | undefined;
-  /** Gives the short command that repeats a stored finding. */
-  readonly repeatOf?: ((id: string) => string) | undefined;
+  /** Gives the command that tests the fix of a finding. @param words those of the run of its paths, for a reader without the results */
+  readonly repeatOf?: ((id: string, words: string | undefined) => string) | undefined;
 }
 
 const MOST_PLACES = 3;
@@ -74,7 +91,7 @@ function furtherBugLines(group: Group, options: EntryOptions): readonly string[]
     const [finding] = bug;
     const isSameFix = finding.cure === group[0].cure;
     const details = [placeTexts(finding)[0], finding.id, isSameFix && 'same fix'].filter(Boolean).join(' · ');
-    const texts = isSameFix ? [details] : [details, `${fixLabel(finding)}: ${finding.cure}`];
+    const texts = isSameFix ? [details] : [details, adviceText(finding) ?? ''];
     return [
       ...headLines(bug, { ...options, width }, moreLike(bug)),
       ...texts.flatMap((text) => hanging(' '.repeat(LEVEL_COLUMNS), text, width)),
@@ -196,24 +213,27 @@ const repeatLine = (command: string): string => `  Repeat: ${withoutControls(com
 function adviceLines(group: Group, options: EntryOptions): readonly string[] {
   const { width, isVerbose, repeatOf } = options;
   const rest = withoutFurtherBugs(group, options);
-  const [{ id, cure, excuse, why, tests = [], again, places }] = group;
+  const [{ id, excuse, why, tests = [], again, places }] = group;
   const most = isVerbose ? Infinity : MOST_NAMES;
   const otherEndpoints = endpointsOfGroup(rest).filter((name) => !group[0].title.includes(name));
   const isShown = ({ file, line }: CodePlace): boolean => places.some((one) => one.file === file && one.line === line);
   const otherPlaces = rest.flatMap(({ places: [first] }) =>
     first && !isShown(first) ? frameText({ ...first, function: undefined }) : [],
   );
+  const [repeat] = repeatsOfGroup(group.flatMap(({ occurrences }) => occurrences));
   const isShort = repeatOf !== undefined && !isVerbose;
   return [
     ...labelled('Also', rest.length > 1 ? firstOf(otherEndpoints, most) : undefined, width),
     ...labelled('Lines', firstOf([...new Set(otherPlaces)], most), width),
     ...reasonsOf(isVerbose ? [group[0]] : group).flatMap((reason) => labelled('New', reason, width)),
-    ...labelled(fixLabel(group[0]), cure, width),
+    ...labelled(fixLabel(group[0]), fixText(group[0]), width),
     ...labelled('Hint', excuse, width),
     ...labelled('Why', why, width),
     ...tests.flatMap((test) => labelled('Test', test, width)),
     ...labelled('Id', isShort ? undefined : id, width),
-    repeatLine(isShort ? repeatOf(id) : again),
+    repeatLine(
+      isShort ? repeatOf(id, repeat && printRerun(repeat.rerun, repeat.selection).replace(/^\S+ /, '')) : again,
+    ),
   ];
 }
 
@@ -222,7 +242,7 @@ function memberLines(member: FindingWithEvidence, first: FindingWithEvidence, wi
   return [
     ...labelled('Also', `${title} [${id}]`, width),
     ...labelled('Line', placeTexts(member)[0], width),
-    ...labelled(fixLabel(member), cure === first.cure ? undefined : cure, width),
+    ...labelled(fixLabel(member), cure === first.cure ? undefined : fixText(member), width),
     ...labelled('New', whyNew, width),
     ...labelled('Why', why, width),
     repeatLine(again),

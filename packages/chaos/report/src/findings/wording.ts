@@ -47,11 +47,21 @@ export const findingCounts = (findings: readonly FindingWithEvidence[]): string 
     })
     .join(', ');
 
-export const fixLabel = ({ fix }: Finding): string => (fix === undefined ? 'Fix' : 'Fix (tried)');
+/** Only a finding of a case can have a tried fix. */
+export const fixLabel = (finding: FindingWithEvidence): string =>
+  finding.fix !== undefined ? 'Fix (tried)' : ofCaseIn(finding) ? 'Fix (not tried)' : 'Fix';
 
-/** The advice for a format without labels. Only a tried fix has one there. */
-export const adviceText = (finding: Finding): string | undefined =>
-  finding.fix === undefined ? finding.cure : `${fixLabel(finding)}: ${finding.cure}`;
+/** The advice, with the reason why it was not tried. */
+export function fixText(finding: FindingWithEvidence): string | undefined {
+  const { cure, notTried, status } = finding;
+  const isSpared = status !== 'new' && ofCaseIn(finding) !== undefined && finding.fix === undefined;
+  const why = notTried?.why ?? (isSpared ? 'Repairs are tried only on findings that fail the run.' : undefined);
+  return cure && why ? `${cure} (${why})` : cure;
+}
+
+/** The advice for a format without labels. Only that of a case has one there. */
+export const adviceText = (finding: FindingWithEvidence): string | undefined =>
+  finding.cure && ofCaseIn(finding) ? `${fixLabel(finding)}: ${fixText(finding)}` : finding.cure;
 
 /** `cards.js:12 in spend`. */
 export const frameText = ({ function: name, file, line }: Frame): string =>

@@ -43,7 +43,7 @@ const hashesOf = (checks: CheckResult[]) =>
 const places = [{ file: 'my app/[id].js', line: 3 }, { file: 'db.js' }];
 const checks = [
   failedWith('a', { places, group: 'g', whyNew: 'This path was not tested before.' }),
-  failedWith('b', { places, group: 'g' }),
+  failedWith('b', { places, group: 'g', cure: 'Another change.' }),
   failedWith('c'),
   { ...failedWith('d', { places: [{ file: '/usr/lib/x.js', line: 1 }] }), meaning: '' },
   { ...failedWith('e'), name: 'wordy', meaning: 'long '.repeat(300) },
@@ -66,7 +66,7 @@ test('the alert of a race stands on its write, and not on its check', () => {
   expect(resultsOf([failedWith('a', { places: race })])[0]!.locations[0]!.physicalLocation.region.startLine).toBe(14);
 });
 
-test('findings on one line or on none stay apart, and moved code keeps its alert', () => {
+test('findings that need different changes stay apart, and moved code keeps its alert', () => {
   expect(new Set(hashesOf(checks)).size).toBe(checks.length);
   expect(hashesOf([failedWith('b', { places: [{ ...places[0], line: 9 }] })])).toEqual([hashesOf(checks)[1]]);
 });
@@ -96,4 +96,20 @@ test('a tried fix is valid data, and each of its changes is a related location',
 
   expect(validate(log)).toBe(true);
   expect(log).toMatchObject({ runs: [{ results: [result] }] });
+});
+
+test('one cause is one alert, on the changed line of any of its findings', () => {
+  const fix = { changes: [{ kind: 'lock', file: 'a.js', line: 2, library: 'sql', code: 'FOR UPDATE' } as const] };
+  const changed = [{ file: 'db.js', line: 9, changed: { file: 'a.js', line: 4 } }];
+  const ofOneLine = ['c', 'd'].map((name) => failedWith(name, { places }));
+  const results = resultsOf([failedWith('a', { fix }), failedWith('b', { fix, places: changed }), ...ofOneLine]);
+
+  expect(results.map(({ locations }) => locations[0]!.physicalLocation.region.startLine)).toEqual([4, 3]);
+  expect(results[0]!.message.text).toContain('Also: POST /b doubles a row');
+});
+
+test('advice says why it was not tried', () => {
+  const [result] = resultsOf([failedWith('a', { cure: 'Undo it.', notTried: { cause: 'no-time', why: 'Too late.' } })]);
+
+  expect(result!.message.text).toContain('Fix (not tried): Undo it. (Too late.)');
 });

@@ -1,8 +1,9 @@
-import { type ChaosTestResults, type FindingWithEvidence, type Frame, findingsOf } from '@qflow/core';
+import { type ChaosTestResults, type Frame, findingsOf } from '@qflow/core';
 import { partialEndpointLines } from '../cases/endpoints.ts';
 import { partialLineOf } from '../cases/overview.ts';
 import { fit } from '../console/width.ts';
 import { detailsOf } from '../details.ts';
+import { bugsOf, type Group } from '../findings/groups.ts';
 import { adviceText, findingsOfRun, frameText, levelWords } from '../findings/wording.ts';
 import type { ReportFormat } from './format.ts';
 
@@ -36,7 +37,7 @@ function logOf(result: ChaosTestResults) {
       {
         tool: { driver: { name: 'Qflow Chaos', version: result.version, rules } },
         invocations: [{ executionSuccessful: isComplete, ...notifications }],
-        results: findings.map((finding) => resultOf(finding, result.run.audit?.config)),
+        results: bugsOf(findings).map((bug) => resultOf(bug, result.run.audit?.config)),
       },
     ],
   };
@@ -59,14 +60,21 @@ function descriptionOf(text: string) {
   return { text: withDoubledBraces(fit(text, LONGEST_DESCRIPTION - Math.min(braces, LONGEST_DESCRIPTION / 2))) };
 }
 
-function resultOf(finding: FindingWithEvidence, config = PROJECT_FILE) {
+/** One alert for all findings with one cause. */
+function resultOf(bug: Group, config = PROJECT_FILE) {
+  const [finding, ...others] = bug;
   const { id, status, check, consequence, level, title, whyNew, excuse, again, experiments, places, fix } = finding;
   // The alert of a race stands on its write, so the check before it comes last.
   const checksLast = places.toSorted((one, other) => Number(one.isCheck ?? 0) - Number(other.isCheck ?? 0));
   const located = checksLast.flatMap((place) => describedLocation(place, place.call ?? frameText(place)));
   const changes = (fix?.changes ?? []).flatMap((change) => describedLocation(change, `Fix (tried): ${change.code}`));
+  // A pull request shows only the alerts on its own lines.
+  const changed = bug
+    .flatMap((one) => one.places)
+    .flatMap((place) => (place.changed ? describedLocation(place.changed, place.call ?? frameText(place)) : []));
   // GitHub drops a result without a location, so the configuration stands in for an unknown line.
-  const [first = locationOf(config), ...related] = located;
+  const [first = locationOf(config), ...related] = [...changed.slice(0, 1), ...located];
+  const [fingerprint = id] = bug.map((one) => one.id).sort();
   // The advice of other checks may quote their evidence.
   const cure = findingsOf(finding.occurrences[0].check).length > 0 ? adviceText(finding) : undefined;
   return {
@@ -78,12 +86,13 @@ function resultOf(finding: FindingWithEvidence, config = PROJECT_FILE) {
       cure,
       excuse,
       `Finding: ${id}`,
+      ...others.map((one) => `Also: ${one.title} (${one.id})`),
       `Again: ${again}`,
     ]),
     locations: [first],
     relatedLocations: [...related, ...changes].map((location, place) => ({ id: place + 1, ...location })),
     // GitHub reads only the first. Without it, upload-sarif hashes the line, and all findings of a check there become one alert.
-    partialFingerprints: { primaryLocationLineHash: id, 'finding/v1': id },
+    partialFingerprints: { primaryLocationLineHash: fingerprint, 'finding/v1': fingerprint },
     properties: { consequence, level, experiments, ...(fix && { fix }) },
   };
 }

@@ -19,6 +19,7 @@ export const selectionOf = (
 ): Omit<Selection, 'suites'> => ({
   patterns: flags.endpoint,
   tests: flags.test,
+  runsAllTests: flags.allTests,
   changes,
   jobs: jobs ?? undefined,
   ...(shard && { part: { index: shard.index - 1, count: shard.count } }),

@@ -97,7 +97,9 @@ export async function onStage(run: Admitted, work: Work): Promise<number> {
     lines,
     isBrief,
     failsFrom: failsFromUnder(run.failOn),
-    repeatOf: (id) => `qflow-chaos again ${id}${flags.out ? ` --in ${shellWord(flags.out)}` : ''}`,
+    // The reader of a log, as from CI, lacks the results.
+    repeatOf: (id, words) =>
+      `qflow-chaos again ${id}${flags.out ? ` --in ${shellWord(flags.out)}` : ''}${io.columns() === undefined && words ? ` -- ${words}` : ''}`,
   });
   const pool = work.isQuiet ? undefined : new Pool(request, directory, (folder) => maskLogs(folder, request.mask));
   const { note } = console;

@@ -38,6 +38,7 @@ export interface RunFlags {
   readonly endpoint?: readonly string[];
   readonly since?: string;
   readonly test?: readonly string[];
+  readonly allTests?: boolean;
   /** Of the command `test`: its words after `--`, and the `target` and the flags that stand for them. */
   readonly ownTests?: {
     readonly command: readonly string[];

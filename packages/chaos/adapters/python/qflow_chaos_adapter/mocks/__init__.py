@@ -3,10 +3,15 @@
 hears its name.
 """
 
+from collections import Counter
+
 from .. import tool
 from ..tool import serving
 
-_reported: set[tuple[str, str]] = set()
+# A tried fix must not hold a lock over a mock, so the tool needs the times of more calls than the first.
+_MOST_REPORTS = 10
+
+_reported: Counter[tuple[str, str]] = Counter()
 
 
 def report(kind: str, name: str) -> None:
@@ -21,7 +26,7 @@ def report_job(name: str) -> None:
         report("job", name)
 
 
-def report_once(kind: str, name: str) -> None:
-    if serving.current.get() is not None and (kind, name) not in _reported:
-        _reported.add((kind, name))
+def report_use(kind: str, name: str) -> None:
+    if serving.current.get() is not None and _reported[kind, name] < _MOST_REPORTS:
+        _reported[kind, name] += 1
         report(kind, name)

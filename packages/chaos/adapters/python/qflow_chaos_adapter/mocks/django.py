@@ -1,7 +1,7 @@
 from typing import Any
 
 from .. import hooks
-from . import report, report_job, report_once
+from . import report, report_job, report_use
 
 
 def report_mail(locmem: Any) -> None:
@@ -21,7 +21,7 @@ def drop_error_mail(log: Any) -> None:
 def report_cache(locmem: Any) -> None:
     @hooks.wrap_in_forks(locmem.LocMemCache, "make_key")
     def use(original: Any, *args: Any, **kwargs: Any) -> Any:
-        report_once("cache", "django.core.cache")
+        report_use("cache", "django.core.cache")
         return original(*args, **kwargs)
 
 

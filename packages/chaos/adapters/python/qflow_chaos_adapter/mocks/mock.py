@@ -1,7 +1,7 @@
 from typing import Any
 
 from .. import hooks
-from . import answers, patches, report_once
+from . import answers, patches, report_use
 
 
 def install(module: Any) -> None:
@@ -18,7 +18,7 @@ def install(module: Any) -> None:
         with hooks.fitting("unittest"):
             # A spy calls the real thing.
             if mock._mock_wraps is None:
-                report_once("mock", _name_of(mock))
+                report_use("mock", _name_of(mock))
         original(mock, *args, **kwargs)
 
 

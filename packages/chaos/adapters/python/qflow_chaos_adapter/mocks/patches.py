@@ -4,7 +4,7 @@ from types import FunctionType, ModuleType
 from typing import Any
 
 from .. import hooks
-from . import report_once
+from . import report_use
 
 _OF_RUNNERS = ("django.test.", "_pytest.", "pytest_django.")
 
@@ -37,7 +37,7 @@ def _watch() -> None:
 def _watch_function(target: Any, attribute: str, name: str) -> None:
     @hooks.wrap(target, attribute)
     def report_call(original: Any, /, *args: Any, **kwargs: Any) -> Any:
-        report_once("mock", name)
+        report_use("mock", name)
         return original(*args, **kwargs)
 
 

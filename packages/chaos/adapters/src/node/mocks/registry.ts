@@ -9,11 +9,14 @@ import { shortPath } from '../tool/settings.ts';
 /** A silenced logger leaves nothing untested. */
 const LOGGING = /(^|\.)(log|trace|debug|verbose|info|warn|error)$/;
 
+/** A tried fix must not hold a lock over a mock, so the tool needs the times of more calls than the first. */
+const MOST_REPORTS = 10;
+
 /** Each prepares the mocks of one library for a case. */
 export const holders: (() => void)[] = [];
 
 const uses = new Map<unknown, Map<object, number>>();
-const reported = new Set<string>();
+const reported = new Map<string, number>();
 
 export function holdMocks(): void {
   uses.clear();
@@ -32,8 +35,9 @@ export function countUse(mock: object): number {
 }
 
 export function reportMock(name: string, kind: 'mock' | 'limit' = 'mock'): void {
-  if (!reported.has(name) && !LOGGING.test(name)) tell('replaced', { kind, name });
-  reported.add(name);
+  const count = reported.get(name) ?? 0;
+  if (count < MOST_REPORTS && !LOGGING.test(name)) tell('replaced', { kind, name });
+  reported.set(name, count + 1);
 }
 
 /** A mock without a name is told by the property through which it is called, and by its caller. */

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { lstat, readFile, realpath } from 'node:fs/promises';
 import { dirname, join, relative, sep } from 'node:path';
+import { range } from 'es-toolkit';
 import { isTestFile } from '../code/plumbing.ts';
 import { compareSources, type SourceChange } from './compare.ts';
 import { openRepository } from './repository.ts';
@@ -51,6 +52,8 @@ export interface Changes {
   readonly whyAll?: string;
   /** Git ignores this absolute path, or it lies outside. */
   isGenerated(file: string): boolean;
+  /** Of a source by its absolute path. Removed lines count as the line that follows them. */
+  changedLinesOf(file: string): Promise<readonly number[]>;
 }
 
 /** The files that differ from the merge base with `ref`, without those that programs write. */
@@ -71,7 +74,7 @@ async function changedFiles(ref: string, directory: string, own: readonly string
 
 /** @param own the absolute paths that this tool writes @throws Misuse */
 export async function changesSince(ref: string, directory: string, own: readonly string[] = []): Promise<Changes> {
-  const { root, project, paths, deleted, modified, tracked, untracked, textAtBase } = await changedFiles(
+  const { root, project, paths, deleted, modified, tracked, untracked, textAtBase, hunksOf } = await changedFiles(
     ref,
     directory,
     own,
@@ -96,7 +99,9 @@ export async function changesSince(ref: string, directory: string, own: readonly
       sources.set(file, { ...change, path, isTest });
   }
   const isGenerated = (file: string): boolean => !known.has(relative(root, file));
-  return { ref, root, sources, templates, isGenerated, ...(whyAll && { whyAll }) };
+  const changedLinesOf = async (file: string) =>
+    sources.has(file) ? linesInHunks(await hunksOf(relative(root, file))) : [];
+  return { ref, root, sources, templates, isGenerated, changedLinesOf, ...(whyAll && { whyAll }) };
 }
 
 /** The commit of a project, and after a `+` a digest of its uncommitted changes. Undefined outside of git. */
@@ -119,6 +124,12 @@ export async function versionOfCode(directory: string): Promise<string | undefin
 /** The changes since the commit of such a version. Undefined where git no longer has it, as in a shallow clone. */
 export const changesSinceVersion = (version: string, directory: string): Promise<Changes | undefined> =>
   changesSince(version.slice(0, DIGITS), directory).catch(() => undefined);
+
+/** `@@ -7,2 +8,3 @@` stands for the lines 8 to 10, and `+8,0` for a removal after line 8. */
+const linesInHunks = (diff: string): readonly number[] =>
+  [...diff.matchAll(/^@@ \S+ \+(\d+)(?:,(\d+))? @@/gm)].flatMap(([, start, count = '1']) =>
+    count === '0' ? Number(start) + 1 : range(Number(start), Number(start) + Number(count)),
+  );
 
 const roleOf = (path: string) => roles.find(([, pattern]) => pattern.test(path))?.[0];
 

@@ -42,6 +42,7 @@ export async function openRepository(ref: string, directory: string) {
       '--exclude-standard',
       ...INSTALLED.map((name) => `--exclude=${name}`),
     ),
+    hunksOf: (path: string) => git('diff', '--unified=0', '--no-ext-diff', '--no-color', base, '--', path),
     textAtBase: (path: string) => git('cat-file', 'blob', `${base}:${path}`),
   };
 }

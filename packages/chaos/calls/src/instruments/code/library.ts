@@ -10,6 +10,7 @@ const librariesByPackage = new Map<string, DataLibrary>([
   ['@sequelize/core', 'sequelize'],
   ['drizzle-orm', 'drizzle'],
   ['knex', 'knex'],
+  ['mongoose', 'mongoose'],
   // These send through Knex, but have other terms.
   ['bookshelf', 'sql'],
   ['@mikro-orm/core', 'sql'],
@@ -23,7 +24,7 @@ function libraryOf({ file }: SourceFrame): DataLibrary | undefined {
   const name = packageOf(file)?.name ?? '';
   // A plain cursor passes only through `django/db/backends`.
   if (name === 'django') return file.includes('/django/db/models/') ? 'django' : undefined;
-  return librariesByPackage.get(name);
+  return name.startsWith('@prisma/orm-') ? 'prisma-8' : librariesByPackage.get(name);
 }
 
 /** The library that has built a statement. @param frames those between the driver and the project's line, the innermost first */
@@ -34,4 +35,10 @@ export function libraryAmong(frames: readonly SourceFrame[]): DataLibrary {
   const library = libraryOf(entry)!;
   const isQueryMethod = ['typeorm', 'sequelize'].includes(library) && entry.function === 'query';
   return isQueryMethod ? 'sql' : library;
+}
+
+/** The library that manages the connection and its transactions, also where the project writes the statement itself. */
+export function managerAmong(frames: readonly SourceFrame[]): DataLibrary {
+  const ofFrame = (frame: SourceFrame) => (frame.file.includes('/django/db/') ? 'django' : libraryOf(frame));
+  return frames.flatMap((frame) => ofFrame(frame) ?? []).at(-1) ?? 'sql';
 }

@@ -4,15 +4,15 @@ const testFolders = /(?:^|\/)(?:tests?|specs?|e2e|__tests__|__mocks__)\//;
 const testNames =
   /(?:^|\/)(?:conftest|(?:run)?tests?|test_\w+|\w+_tests?)\.py$|(?:^|[/._-])(?:test|spec)\.[cm]?[jt]sx?$/;
 
-const relays = [
-  /\.(?:apply|call)\(\s*this\b/,
-  /[(,]\s*(?:\.\.\.arg(?:ument)?s|\*args, \*\*kw(?:arg)?s?)\)/,
-  /(?<![.\w])next\(\)/,
+const wrappers = [/\.(?:apply|call)\(\s*this\b/, /[(,]\s*(?:\.\.\.arg(?:ument)?s|\*args, \*\*kw(?:arg)?s?)\)/];
+const ofMiddleware = [/(?<![.\w])next\(\)/, /\b(?:get_response|call_next)\(request\)|\bapp\(scope, /];
+const ofClasses = [
   // A decorator of a class gives its wrappers the line of that class.
   /^\s*class \w+/,
   /\bsuper(?:\([^)]*\))?\.\w+(?:<.*>)?\(/,
-  /\b(?:get_response|call_next)\(request\)/,
 ];
+
+const matchesAny = (patterns: readonly RegExp[], text: string): boolean => patterns.some((one) => one.test(text));
 
 /** @param path from the root of the project, whose own place may be in a folder of tests */
 export const isTestFile = (path: string): boolean => testFolders.test(path) || testNames.test(path);
@@ -21,7 +21,20 @@ export const isTestFile = (path: string): boolean => testFolders.test(path) || t
 export const isLauncher = (file: string): boolean => /(?:^|\/)(?:manage\.py|bin\/[\w-]+)$/.test(file);
 
 /** Whether a line of source only passes on a call that it has got. */
-export const isRelay = (text: string): boolean => relays.some((relay) => relay.test(text));
+export const isRelay = (text: string): boolean => matchesAny([...wrappers, ...ofMiddleware, ...ofClasses], text);
+
+/** Whether it is the line at which a middleware or a decorator runs the handler. In Python, `next` with an argument is another function. */
+export const runsHandler = (text: string, file: string): boolean =>
+  matchesAny(ofMiddleware, text) ||
+  (matchesAny(wrappers, text) && !matchesAny(ofClasses, text)) ||
+  (!file.endsWith('.py') && /(?<![.\w])next\(/.test(text));
+
+/** Whether the function of Python around this line is a coroutine. @param line counts from 1 */
+export function isInCoroutine(source: readonly string[], line: number): boolean {
+  const depthOf = (text = ''): number => text.search(/\S/);
+  const isHead = (text: string): boolean => /^\s*(async )?def /.test(text) && depthOf(text) < depthOf(source[line - 1]);
+  return /^\s*async /.test(source.slice(0, line).findLast(isHead) ?? '');
+}
 
 /** Django runs the functions of `connection.execute_wrapper` around every statement, so none of them is the place of one. */
 export function withoutExecuteWrappers(frames: readonly SourceFrame[]): readonly SourceFrame[] {

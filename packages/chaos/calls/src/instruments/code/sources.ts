@@ -4,11 +4,22 @@ import { isAbsolute, join, relative } from 'node:path';
 import type { FailedCall, SourceFrame } from '@qflow/adapters';
 import type { DataLibrary, Frame } from '@qflow/core';
 import { pathInRepository } from '@qflow/host';
-import { statementAt } from './excerpt.ts';
+import type { Changes } from '../changes/changes.ts';
+import { getOrInsert } from '../get-or-insert.ts';
+import { statementAround, statementAt } from './excerpt.ts';
 import { libraryAmong } from './library.ts';
 import { packageOf } from './manifests.ts';
 import { Packages } from './packages.ts';
-import { followsSort, isLauncher, isRelay, isTestFile, spellsSql, withoutExecuteWrappers } from './plumbing.ts';
+import {
+  followsSort,
+  isInCoroutine,
+  isLauncher,
+  isRelay,
+  isTestFile,
+  runsHandler,
+  spellsSql,
+  withoutExecuteWrappers,
+} from './plumbing.ts';
 import { hasSwitchForTests, isInBranchForTests } from './test-switches.ts';
 
 const MOST_ENTRIES = 50_000;
@@ -16,6 +27,26 @@ const LONGEST_EXCERPT = 600;
 const packageFolders = /(?:^|\/)(?:node_modules|site-packages|dist-packages|gems|vendor|vendor_ruby|pkg\/mod)\//;
 const runtimes =
   /^node:|^<|\/lib(64)?\/(python\d|ruby\/)|^\/usr\/(local\/)?(s?bin|share\/(php|nodejs))\/|\/(go[\d.-]*|libexec|x64)\/src\/[a-z]+\//;
+
+/** Declarations of types and migrations only repeat the names of other files. */
+const isWrittenSource = (path: string): boolean =>
+  /\.(py|[cm]?[jt]s|[jt]sx|prisma)$/.test(path) && !/\.d\.[cm]?ts$|\/migrations\//.test(path);
+
+export interface SourceText {
+  readonly path: string;
+  readonly text: string;
+  readonly isTest: boolean;
+}
+
+export interface Line {
+  readonly frame: Frame;
+  /** Its statement. Empty where it cannot be read. */
+  readonly source: string;
+  /** It belongs to a middleware or a decorator. */
+  readonly runsHandler: boolean;
+  /** It stands in a coroutine of Python. */
+  readonly isAsync: boolean;
+}
 
 /** The files of the application, which tell its own frames from those of libraries. */
 export class Sources {
@@ -25,6 +56,8 @@ export class Sources {
   readonly #name: string | undefined;
   /** The files of own frames, by their paths in the repository. */
   readonly #paths = new Map<string, string>();
+  /** By the folder of the project, or of an installed package. */
+  readonly #texts = new Map<string, Promise<readonly SourceText[]>>();
   #hasSwitch: Promise<boolean> | undefined;
   #phpFunctions: Promise<ReadonlyMap<string, readonly Frame[]>> | undefined;
 
@@ -81,6 +114,46 @@ export class Sources {
     return libraryAmong(depth < 0 ? whole : whole.slice(0, depth));
   }
 
+  get isOfDjango(): boolean {
+    return this.#files.some((file) => file.endsWith('/manage.py'));
+  }
+
+  /** An own frame with the facts of its source. */
+  async lineAt(frame: Frame): Promise<Line> {
+    const { file = '', line = 0 } = frame;
+    return {
+      frame,
+      source: await this.excerptAt(frame),
+      runsHandler: runsHandler(await this.#textAt(frame), file),
+      isAsync: isInCoroutine(await this.#linesOf(frame), line),
+    };
+  }
+
+  /** The first of these own frames whose statement has a changed line. */
+  async changedAmong(frames: readonly Frame[], { changedLinesOf }: Changes): Promise<Frame | undefined> {
+    for (const frame of frames) {
+      const { first, last } = statementAround(await this.#linesOf(frame), frame.line ?? 0);
+      const changed = await changedLinesOf(this.#paths.get(frame.file ?? '') ?? '');
+      const line = changed.find((one) => first <= one && one <= last);
+      if (line !== undefined) return { ...frame, line };
+    }
+    return undefined;
+  }
+
+  /** The code to which an own frame belongs: that of the project, or of its installed package. */
+  textsAround({ file = '' }: Frame = {}): Promise<readonly SourceText[]> {
+    const folder = packageOf(this.#paths.get(file) ?? '')?.folder ?? this.#directory;
+    return getOrInsert(this.#texts, folder, async () => {
+      const all = folder === this.#directory ? this.#files : (await Sources.in(folder)).#files;
+      const texts: SourceText[] = [];
+      for (const path of all.filter(isWrittenSource)) {
+        const text = await readFile(path, 'utf8').catch(() => '');
+        texts.push({ path, text, isTest: this.#isOfTests(path) });
+      }
+      return texts;
+    });
+  }
+
   /** Own frames without the hooks, patches and decorators, which only pass a call on. */
   async withoutRelays(frames: readonly Frame[]): Promise<readonly Frame[]> {
     const texts = await Promise.all(frames.map((frame) => this.#textAt(frame)));
@@ -97,12 +170,9 @@ export class Sources {
 
   /** Whether any file of the application asks if it runs in a test. Few do, and the others need no stack for that question. */
   hasSwitchForTests(): Promise<boolean> {
-    const sources = this.#files.filter((file) => /\.(py|[cm]?[jt]s)$/.test(file) && !this.#isOfTests(file));
-    async function search(): Promise<boolean> {
-      for (const file of sources) if (hasSwitchForTests(await readFile(file, 'utf8').catch(() => ''))) return true;
-      return false;
-    }
-    this.#hasSwitch ??= search();
+    this.#hasSwitch ??= this.textsAround().then((all) =>
+      all.some(({ text, isTest }) => !isTest && hasSwitchForTests(text)),
+    );
     return this.#hasSwitch;
   }
 

@@ -1,6 +1,7 @@
 import type { CaseDifference } from '@qflow/core';
 import { isSecretField, isSecretPair, maskedDocument, roleInPair, secrecyOf } from '@qflow/host/secrets';
 import { traitsOf } from '@qflow/protocols';
+import { uniq } from 'es-toolkit';
 import { type Fact, STATUS, STEP } from './facts.ts';
 import { spelt } from './generated.ts';
 import type { Line } from './masks.ts';
@@ -111,10 +112,11 @@ function briefOf(pair: LinePair, table: string): NonNullable<CaseDifference['bri
   // Both sides have to show the same fields.
   const paths = mostTellingFirst(pathsIn(pair), lineOf(pair));
   const more = paths.length > MOST_BRIEF_FIELDS ? '; …' : '';
+  const shown = paths.slice(0, MOST_BRIEF_FIELDS);
+  // Another row of that table may have its change.
+  const unchanged = `a row of ${table} keeps its old ${uniq(shown.map((path) => spellingOf(fact, path).replace(/\[\]$/, ''))).join(', ') || 'value'}`;
   const sideOf = (line: Line | undefined): string =>
-    line === undefined
-      ? `${table} is unchanged`
-      : `${table}: ${fieldsText(line, paths.slice(0, MOST_BRIEF_FIELDS))}${more}`;
+    line === undefined ? unchanged : `${table}: ${fieldsText(line, shown)}${more}`;
   if (fact.kind === 'removed') return { found: `a row of ${table} is ${found ? 'deleted too' : 'not deleted'}` };
   if (fact.kind !== 'added' || (expected && found)) return { expected: sideOf(expected), found: sideOf(found) };
   const noun = isSent(fact) ? 'call' : 'row';

@@ -25,6 +25,13 @@ import { Requester } from './requester.ts';
 /** The means of one experiment to observe and to disturb the application. The knowledge about one entry is in its `Sampler`. */
 export type Instruments = ReturnType<typeof instrumentsOf>;
 
+/** A request has used a mock, a mailbox or a queue of the tests, where production would call another service. */
+export interface MockedCall {
+  readonly name: string;
+  /** On the run's clock, as the times of calls are. */
+  readonly timeNs: number;
+}
+
 /** A server that lives in a test. It can tell and undo more than a process of its own. */
 export interface Sandbox extends PausedTest {
   /** Each rewind gives a fresh copy of all its memory, so nothing outlasts a case. */
@@ -37,6 +44,8 @@ export interface Sandbox extends PausedTest {
   during(send: () => Promise<HttpResponse | 'timeout' | 'broken'>): ReturnType<typeof send>;
   /** Since the last rewind. */
   readonly events?: readonly TracedEvent[];
+  /** The uses of mocks between the two rewinds around this time. */
+  mockedCallsAround?(timeNs: number): readonly MockedCall[];
   /** The latest requests have met this refusal without a fault, so it spoils no later case. */
   takeRefusal?(): object | undefined;
   whyNoSecondProcess?(): string | undefined;

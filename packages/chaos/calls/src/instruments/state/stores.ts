@@ -13,6 +13,7 @@ import {
   StoreTooLarge,
 } from '@qflow/protocols/readers';
 import type { Application } from '@qflow/systems';
+import { isSameTable } from '../trace/call.ts';
 import { isStartedByRun, protocolOf, storeUrlOf, trafficOf } from './dependencies.ts';
 
 export interface Change extends RowChange {
@@ -194,6 +195,12 @@ export class Stores {
   async mark(): Promise<void> {
     await this.#each((store) => store.refresh());
     for (const { mirror } of this.#sources) mirror.forgetChanges();
+  }
+
+  /** A table's name as its server spells it. Shapes have it in lower case. */
+  spellingOf(table: string): string {
+    const names = this.#sources.flatMap(({ mirror }) => mirror.tables);
+    return (names.find((name) => isSameTable(name, table)) ?? table).replace(/^.*\./, '');
   }
 
   /** A copy of the databases, as of the last reading. */

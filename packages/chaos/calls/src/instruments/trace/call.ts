@@ -37,6 +37,22 @@ export const isSameTable = (one: string, other: string): boolean => plainTable(o
 export const isAmong = (table: string, names: readonly string[]): boolean =>
   names.some((name) => isSameTable(table, name));
 
+/** A statement without all that stands in brackets and has a query of its own. */
+export function withoutSubqueries(shape: string): string {
+  const innermost = /\(([^()]*)\)/g;
+  let text = shape;
+  while (text.match(innermost))
+    text = text.replace(innermost, (_, inner: string) => (/^ ?select /.test(inner) ? '‹›' : `‹${inner}›`));
+  return text.replaceAll('‹', '(').replaceAll('›', ')');
+}
+
+/** The table whose rows a call is about. In `select (select name from sites …) from racks`, that is not the first one that it names. */
+export function mainTableOf({ kind, shape, touches, writes }: Call): string {
+  const named = kind === 'read' ? [...withoutSubqueries(shape).matchAll(/ from ([\w.]+)/g)] : [];
+  const outer = named.flatMap(([, name]) => touches.find((table) => isSameTable(table, name!)) ?? []);
+  return writes[0] ?? outer[0] ?? touches[0] ?? '';
+}
+
 /** Calls that only some runs make, as after a cache miss, cannot be aimed at. A quick job precedes the response in some runs. */
 export const commonTo = (traces: readonly (readonly Call[])[]): readonly Call[] =>
   (traces.at(-1) ?? []).flatMap((point) => {

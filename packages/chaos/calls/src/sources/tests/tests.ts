@@ -148,10 +148,18 @@ async function observe(
 ) {
   const { instruments } = first;
   const { application } = instruments;
-  const given = { only: selection.tests ?? [], startedAtMs };
+  const { tests = [], runsAllTests } = selection;
+  const given = { only: runsAllTests ? [] : tests, startedAtMs };
   const code = versionOfCode(application.hosting.directory);
   const since = selection.changes ? new Since(instruments, selection.changes) : await sinceLastRun(instruments, code);
-  const options = { since, logs, runs, sandbox, guesses: selection.suites.includes('races') };
+  const options = {
+    since,
+    logs,
+    runs,
+    sandbox,
+    counting: runsAllTests && tests.length > 0 ? tests : undefined,
+    guesses: selection.suites.includes('races'),
+  };
   const beganMs = instruments.recorder.nowMs;
   const observed = await pool.whileBusy(first, () => observeTests(first, given, options));
   return { observed, given, code, since, tookMs: instruments.recorder.nowMs - beganMs };
@@ -182,7 +190,7 @@ async function plan(
   if (application.requests.outside?.some(({ records }) => records)) rounds.useOneWorker('"outside" has one recording');
 
   const filter = new Filter(selection, run.selection, since && selection.changes && affectedIn(observed, since));
-  const isPartial = isTimed(selection) || given.only.length > 0 || filter.only !== undefined;
+  const isPartial = isTimed(selection) || Boolean(selection.tests?.length) || filter.only !== undefined;
   const requests = new TestRequests(observations, {
     filter,
     names,

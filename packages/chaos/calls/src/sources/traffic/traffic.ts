@@ -161,6 +161,10 @@ class TrafficSource implements Source {
       riskOf: (sample) =>
         riskOf({ ...sample, statements: statementsIn(sample), isSignIn: isSignIn(sample.invocation) }, recording.usage),
       statementsOf: digestIn,
+      sendersOf: (shape) =>
+        recording.traffic.exchanges.flatMap(({ endpoint, calls }) =>
+          calls?.some((call) => call.shape === shape) ? endpoint : [],
+        ),
     });
     this.abilities = offer.abilities;
     this.budget = offer.budget;

@@ -34,7 +34,10 @@ export const node: Detector = (project) => {
 
   const scripts = Object.keys(manifest.scripts);
   const migrate = scripts.find((name) => migration.test(name));
-  const ofPrisma = `npx prisma ${project.files(/migration\.sql$/).length > 0 ? 'migrate deploy' : 'db push'}`;
+  const ofPrisma7 = project.files(/migration\.sql$/).length > 0 ? 'migrate deploy' : 'db push';
+  const ofPrisma = libraries.some((name) => name.startsWith('@prisma/orm-'))
+    ? ['npx prisma db init']
+    : prisma.slice(0, 1).map(() => `npx prisma ${ofPrisma7}`);
   const script = manifest.scripts[start?.replace(/^npm (run )?/, '') ?? ''] ?? '';
   return {
     name: 'Node.js',
@@ -44,7 +47,7 @@ export const node: Detector = (project) => {
       /\b(nodemon|pm2|forever|watch)\b/.test(script) && 'a supervisor hides crashes; start the server itself',
       scripts.includes('build') && !project.first('dist', 'build', '.next', '.output') && 'run "npm run build" first',
     ),
-    before: migrate === undefined ? prisma.slice(0, 1).map(() => ofPrisma) : [`npm run ${migrate}`],
+    before: migrate === undefined ? ofPrisma : [`npm run ${migrate}`],
     workers: Object.fromEntries(
       scripts.filter((name) => worker.test(name)).map((name) => [worker.exec(name)![2], commandOf(manifest, name)]),
     ),

@@ -5,6 +5,7 @@ import {
   extentOf,
   findingsOfRun,
   fixLabel,
+  fixText,
   frameText,
   levelCounts,
   levelWords,
@@ -36,7 +37,7 @@ ${groups.map((one) => row(one, hrefOf, one === groups[0] && (groups.length === 1
 
 function row(group: Group, hrefOf: HrefOf, isOpen: boolean): Markup {
   const [finding] = group;
-  const { id, status, level, title, summary, places, cure, excuse, whyNew, why, again } = finding;
+  const { id, status, level, title, summary, places, excuse, whyNew, why, again } = finding;
   const [{ detail, check }] = finding.occurrences;
   const [ofCase] = findingsOf(check);
   const { done, seen } = storyOfCheck(detail, check);
@@ -44,7 +45,7 @@ function row(group: Group, hrefOf: HrefOf, isOpen: boolean): Markup {
   const labelled = Object.entries({
     New: whyNew,
     Test: finding.tests?.join('; '),
-    [fixLabel(finding)]: cure,
+    [fixLabel(finding)]: fixText(finding),
     Hint: excuse,
     Accepted: why,
   });

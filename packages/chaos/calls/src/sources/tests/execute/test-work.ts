@@ -69,6 +69,7 @@ export class TestWork implements Work {
       explain: explainInTests,
       riskOf: (sample) => requests.riskOf(requests.of(sample)),
       statementsOf: (sample) => requests.of(sample).statements.digest,
+      sendersOf: (shape) => requests.sendersOf(shape),
       known: () => this.planned.observed.known,
       msOf: (job) => this.forecastOf(job).ms,
       isLost: (exchange) => this.#lost.has(requests.of(exchange).key),

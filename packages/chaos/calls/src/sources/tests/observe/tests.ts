@@ -1,4 +1,5 @@
 import { caseEvents, groupsOf, type ProgramExit, type Sandbox, type TestsResult } from '@qflow/core';
+import { partition } from 'es-toolkit';
 import type { Since } from '../../../instruments/harness/since.ts';
 import { trafficOf } from '../../../instruments/state/dependencies.ts';
 import { idleStoresOf, refuseReplays } from '../../../instruments/visibility/idle-stores.ts';
@@ -46,6 +47,8 @@ interface Options {
   readonly runs: number;
   /** Whether functions that nobody has named may be entries. */
   readonly guesses: boolean;
+  /** The full names of the only tests that count, although all run. */
+  readonly counting?: readonly string[] | undefined;
   /** The tests run there, and their process then waits in the worker, if it can. */
   readonly sandbox?: Sandbox | undefined;
 }
@@ -54,7 +57,7 @@ interface Options {
 export async function observeTests(
   worker: Worker,
   given: Given,
-  { since, logs, runs, guesses, sandbox }: Options,
+  { since, logs, runs, guesses, sandbox, counting }: Options,
 ): Promise<ObservedTests> {
   const { application, run, outside, log } = worker.instruments;
   const stores = await worker.freshStores();
@@ -67,23 +70,34 @@ export async function observeTests(
   await (sandbox ? observe() : outside.record(observe));
 
   const seen = observer.conclude();
-  const all = entriesAmong(seen, observer.functionsOfEntries, guesses);
+  const counts = (test: string): boolean => counting?.includes(test) ?? true;
+  const all = entriesAmong(seen, observer.functionsOfEntries, guesses).filter(({ test }) => counts(test));
   const { tests, failures } = observer;
   const { exit } = command;
   // A runner may repeat a test until it passes.
-  const failed = [...failures.keys()].filter((test) => exit?.code !== 0 || tests.get(test)?.outcome !== 'passed');
-  const passed = [...tests].filter(([name, { outcome }]) => outcome === 'passed' && !failed.includes(name));
+  const allFailed = [...failures.keys()].filter((test) => exit?.code !== 0 || tests.get(test)?.outcome !== 'passed');
+  const [failed, othersFailed] = partition(allFailed, counts);
+  const passed = [...tests].filter(([name, { outcome }]) => outcome === 'passed' && !allFailed.includes(name));
   const testsOf = (some: readonly Observation[]) =>
     new Set(some.flatMap(({ test, isShared }) => (isShared ? [] : test)));
   const withEntry = testsOf(all);
   const withWritingCall = testsOf(seen.filter(({ statements }) => statements.summary !== ''));
   const withoutRequest = passed.flatMap(([name, { calls }]) =>
-    !withEntry.has(name) && (withWritingCall.has(name) || calls.some(({ verb }) => verb !== undefined)) ? name : [],
+    counts(name) && !withEntry.has(name) && (withWritingCall.has(name) || calls.some(({ verb }) => verb !== undefined))
+      ? name
+      : [],
   );
-  const result = { passed: passed.length, failed, runs, ...(withoutRequest.length > 0 && { withoutRequest }) };
+  const result = {
+    passed: passed.length,
+    failed,
+    runs,
+    ...(counting && { othersFailed }),
+    ...(withoutRequest.length > 0 && { withoutRequest }),
+  };
   log.record(caseEvents.tests, result);
 
-  const failure = describeFailure(observer, failed, exit);
+  if (othersFailed.length > 0) run.tell?.(`Warning: ${describeFailure(observer, othersFailed, exit)}.`);
+  const failure = describeFailure(observer, failed, othersFailed.length > 0 ? undefined : exit);
   const { runner, unloaded, inPlaceOfSqlite } = observer;
   const output = `The output is in ${logs}/${TESTS_LOG}`;
   const advice = [

@@ -100,6 +100,13 @@ export class TestRequests {
     return this.#byKey.get(key);
   }
 
+  /** The endpoints that have sent a statement. */
+  sendersOf(shape: string): readonly string[] {
+    return this.#observations.flatMap(({ endpoint, statements }) =>
+      statements.all.some((one) => one.shape === shape) ? endpoint : [],
+    );
+  }
+
   /** The observation that a replay has repeated. */
   of({ key }: Pick<Exchange, 'key'>): Observation {
     const observation = key === undefined ? undefined : this.#byKey.get(key);

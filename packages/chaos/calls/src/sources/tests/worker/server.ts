@@ -4,7 +4,12 @@ import type { CaseRun, Cluster, ClusterNode } from '@qflow/core';
 import type { Application } from '@qflow/systems';
 import type { CaseLog } from '../../../instruments/harness/case-log.ts';
 import type { TracedEvent } from '../../../instruments/harness/entry.ts';
-import { type Instruments, instrumentsOf, type Sandbox } from '../../../instruments/harness/instruments.ts';
+import {
+  type Instruments,
+  instrumentsOf,
+  type MockedCall,
+  type Sandbox,
+} from '../../../instruments/harness/instruments.ts';
 import type { Exit } from '../../../instruments/harness/processes.ts';
 import { send } from '../../../instruments/http/upstream.ts';
 import { firstNodeOf } from '../../../instruments/settings.ts';
@@ -34,6 +39,8 @@ export class PausedServer implements Sandbox {
   /** Stands for the second fork. That one never tells whether it is idle. */
   #second: ClusterNode | undefined;
   #hasReplacedCache = false;
+  /** One period for each rewind. */
+  readonly #mocked = [{ fromNs: Number.NEGATIVE_INFINITY, calls: [] as MockedCall[] }];
 
   events: readonly TracedEvent[] = [];
   /** The last error that the application has reported. */
@@ -82,6 +89,11 @@ export class PausedServer implements Sandbox {
     if (Object(response).status !== 200) throw new Error('the process of its test has ended, or does not respond');
     this.#second = undefined;
     this.events = [];
+    this.#mocked.push({ fromNs: this.instruments.run.cluster.clock.nowNs(), calls: [] });
+  }
+
+  mockedCallsAround(timeNs: number): readonly MockedCall[] {
+    return this.#mocked.findLast(({ fromNs }) => fromNs <= timeNs)!.calls;
   }
 
   whyNoSecondProcess(): string | undefined {
@@ -150,9 +162,11 @@ export class PausedServer implements Sandbox {
   };
 
   readonly onReplaced = (part: Message<'replaced'>): void => {
-    const { log, stores } = this.instruments;
+    const { log, stores, run } = this.instruments;
     const { what, why } = replacedPart(part);
     log.leaveOut(what, why);
+    if (['mock', 'mail', 'job'].includes(part.kind))
+      this.#mocked.at(-1)!.calls.push({ name: what, timeNs: run.cluster.clock.nowNs() });
     if (part.kind === 'cache') this.#hasReplacedCache = true;
     if (part.kind === 'mail') stores.onReplaced('mail');
     if (part.kind === 'job') stores.onReplaced(`job ${part.name}`);

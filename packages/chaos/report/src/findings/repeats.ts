@@ -8,8 +8,9 @@ import {
   type RerunSelection,
   unitsOf,
 } from '@qflow/core';
-import { detailsOf, findingsOfRun, groupsOf } from '@qflow/report';
-import { uniq } from 'es-toolkit/array';
+import { detailsOf } from '../details.ts';
+import { groupsOf } from './groups.ts';
+import { findingsOfRun } from './wording.ts';
 
 /** One run of `again`. */
 export interface Repeat {
@@ -19,11 +20,11 @@ export interface Repeat {
 
 /** A run of one case or of a few endpoints, as `again` makes them, has seen only a part of a group. */
 const isWhole = (result: ChaosTestResults): boolean =>
-  !detailsOf(result).some(({ isPartial }) => isPartial) &&
+  !detailsOf(result).some(({ isPartial, tests }) => isPartial || tests?.othersFailed) &&
   !result.endpoints?.some(({ cause }) => cause === 'not-selected');
 
-/** Of the finding and of all that are shown with it, back to the last whole run that has it. */
-function occurrencesOfGroup(id: string, results: Iterable<ChaosTestResults>): readonly Occurrence[] {
+/** Of the finding and of all that are shown with it, back to the last whole run that has it. @param results the latest first */
+export function occurrencesOfGroup(id: string, results: Iterable<ChaosTestResults>): readonly Occurrence[] {
   const all: Occurrence[] = [];
   for (const result of results) {
     const group = groupsOf(findingsOfRun(result)).find((members) => members.some((one) => one.id === id));
@@ -59,16 +60,16 @@ function repeatsOf(occurrences: readonly Occurrence[]): readonly Repeat[] {
   const tests = occurrences.map(testsOf);
   const areKnown = tests.every((names) => names?.every((name) => !name.includes('***')));
   const { rerun } = occurrences[0]!.detail;
-  const selection = { endpoints: uniq(endpoints), tests: areKnown ? uniq(tests.flatMap((names) => names!)) : [] };
+  const selection = {
+    endpoints: [...new Set(endpoints)],
+    tests: areKnown ? [...new Set(tests.flatMap((names) => names!))] : [],
+  };
   return rerun ? [{ rerun, selection }] : [];
 }
 
-/**
- * The runs of all cases of the paths on which a finding, or another one of its group, has shown. Each experiment gets one.
- * @param results the latest first
- */
-export function repeatsOfGroup(id: string, results: Iterable<ChaosTestResults>): readonly Repeat[] {
-  const all = occurrencesOfGroup(id, results).filter(({ check }) => findingsOf(check).length > 0);
+/** The runs of all cases of the paths on which the findings of a group have shown. Each experiment gets one. */
+export function repeatsOfGroup(occurrences: readonly Occurrence[]): readonly Repeat[] {
+  const all = occurrences.filter(({ check }) => findingsOf(check).length > 0);
   // The shards of an experiment have ids of their own.
   const byExperiment = groupBy(all, ({ detail }) => namesBehind(detail.id).join(' '));
   return [...byExperiment.values()].flatMap(repeatsOf);

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { type CaseFinding, type ChaosTestResults, type ExperimentResult, printRerun, resultSchema } from '@qflow/core';
 import { expect, test } from 'vitest';
-import { repeatsOfGroup } from './again-group.ts';
+import { occurrencesOfGroup, repeatsOfGroup } from './repeats.ts';
 
 const fixture = resultSchema.parse(
-  JSON.parse(readFileSync(new URL('../../../report/fixtures/result.json', import.meta.url), 'utf8')),
+  JSON.parse(readFileSync(new URL('../../fixtures/result.json', import.meta.url), 'utf8')),
 );
 
 /** A race of `POST /NAME`, which `test_NAME` has shown. */
@@ -57,7 +57,7 @@ function resultOf(
 }
 
 const commandsOfGroup = (id: string, results: ChaosTestResults[]) =>
-  repeatsOfGroup(id, results).map(({ rerun, selection }) => printRerun(rerun, selection));
+  repeatsOfGroup(occurrencesOfGroup(id, results)).map(({ rerun, selection }) => printRerun(rerun, selection));
 
 const [a, b, other] = [findingOf('a', 'one'), findingOf('b', 'one'), findingOf('c', 'another')];
 const ofBoth = "qflow-chaos test races/tests --endpoint 'POST /a' --endpoint 'POST /b'";
