@@ -65,6 +65,7 @@ async function rowsAppliedIn(library: DataLibrary, { project, files, faults, gen
 
   const before = await runAll();
   const failures = before.flatMap((one) => one.failures);
+  expect(before[0]!.status, before[0]!.said).toBe(1);
   expect(
     failures.filter(({ fix }) => fix === undefined).map(({ title }) => title),
     before[0]!.said,

@@ -30,7 +30,8 @@ const SETS = {
     knex@3.3.0 sequelize@6.37.8 typeorm@0.3.27 reflect-metadata@0.2.2 slonik@49.10.9 zod@4.6.7 kysely@0.28.8`,
   mappers: `express@5.3.0 supertest@7.3.2 pg@8.23.1
     knex@3.3.0 sequelize@6.37.8 typeorm@1.1.4 reflect-metadata@0.2.2 drizzle-orm@0.45.4 mongoose@9.14.2 tsx@4.20.6`,
-  prisma8: 'prisma@8.0.2 @prisma/orm-postgres@8.0.1 express@5.3.0 pg@8.23.1 supertest@7.3.2',
+  prisma8: `prisma@8.0.2 @prisma/orm-postgres@8.0.1 @prisma/orm-family-sql@8.0.1 @prisma/orm-framework@8.0.1 @prisma/orm-target-postgres@8.0.1
+    @prisma/orm-toolchain@8.0.1 temporal-polyfill@1.0.9 express@5.3.0 pg@8.23.1 supertest@7.3.2`,
   slonik23: 'jest@30.2.0 mocha@11.7.4 express@5.3.0 supertest@7.3.2 pg@8.23.1 slonik@23.9.0',
   compilers: 'c8@10.1.3 nyc@17.1.0 ts-node@10.9.2 tsx@4.20.6 typescript@5.9.3',
   node20: 'node@20.19.5',

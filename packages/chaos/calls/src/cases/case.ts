@@ -119,6 +119,8 @@ export interface Rerun {
   readonly lanes?: readonly (0 | 1)[];
   /** Null: its call was not made, or the application did not get through. */
   attempt(options: RerunOptions): Promise<Attempt | null>;
+  /** The number of rows of a table that a run without a race or a fault changes. */
+  countChangedRows(table: string): number;
   /** As `Case.relearn`. No repair may be in force. */
   relearn(): Promise<unknown>;
   /** Whether the runs without a race or a fault still have their responses and their effects. */

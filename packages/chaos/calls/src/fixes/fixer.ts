@@ -17,12 +17,12 @@ import { type Call, isSame } from '../instruments/trace/call.ts';
 import { type Candidate, carriedOver, refusesLoser } from './candidate.ts';
 import { candidatesOfFault } from './fault-candidates.ts';
 import { fixOf, joined } from './fix.ts';
-import { outsideCallIn } from './outside-calls.ts';
+import { mayReverseLockOrder, outsideCallIn } from './hazards.ts';
 import { type Code, type PlacedCandidate, Places } from './places.ts';
 import { acceptsNewErrors, candidatesOfRace } from './race-candidates.ts';
 import { checkAfter, checksBefore, withStaleRead } from './stale-read.ts';
 import { canRerun, type FailedCase, type Success, Trial } from './trial.ts';
-import { adviceAroundCall, notTried, overOutsideCall, sentenceOfFix } from './wording.ts';
+import { adviceAroundCall, adviceOnLockOrder, notTried, overOutsideCall, sentenceOfFix } from './wording.ts';
 
 /** By the id of a finding: the repair that has worked on all its cases so far, or null. */
 export type Fixes = Map<string, { readonly name: string; readonly fix: TriedFix } | null>;
@@ -62,6 +62,7 @@ const LEAST_TELLING_FIRST: readonly NotTried['cause'][] = [
   'outside-call',
   'no-time',
   'shared-code',
+  'lock-order',
 ];
 
 export class Fixer {
@@ -84,7 +85,8 @@ export class Fixer {
     const repeatable = searches.filter(({ pairs }) => pairs.length > 0);
     await this.#tryRound(repeatable, (name) => name !== 'serializable');
     await this.#tryRound(
-      repeatable.filter(({ working }) => working.length === 0),
+      // Locks in a fixed order are the smaller change.
+      repeatable.filter(({ working, ending }) => working.length === 0 && ending.notTried.cause !== 'lock-order'),
       (name) => name === 'serializable',
     );
     const servedBy = (repair: Working): number => searches.filter(({ working }) => working.includes(repair)).length;
@@ -105,7 +107,7 @@ export class Fixer {
   async #findRepair(search: Search, isDue: (name: string) => boolean): Promise<Working | undefined> {
     const { id, pairs } = search;
     const { candidates } = search;
-    for (const [first] of pairs.slice(candidates.length)) candidates.push(await this.#candidatesOf(first, id));
+    for (const pair of pairs.slice(candidates.length)) candidates.push(await this.#candidatesOfPair(pair, id));
     const names = uniq(candidates[0]!.map(({ name }) => name))
       .filter((name) => isDue(name) && this.#mayServe(id, name))
       .filter((name) => candidates.every((own) => own.some((one) => one.name === name)));
@@ -124,6 +126,15 @@ export class Fixer {
       end(search, { cure: sentenceOfFix(fix), notTried: notTried('shared-code') });
     }
     return undefined;
+  }
+
+  /** A hold of a request that only writes shows no stale read, so a later case may have to. */
+  async #candidatesOfPair(pair: OfPair, id: string): Promise<readonly Candidate[]> {
+    for (const one of pair) {
+      const candidates = await this.#candidatesOf(one, id);
+      if (candidates.length > 0) return candidates;
+    }
+    return [];
   }
 
   async #candidatesOf({ occurrence, rerun }: FailedCase, id: string): Promise<readonly Candidate[]> {
@@ -160,8 +171,10 @@ export class Fixer {
         continue;
       }
       const found = { ...placed, fix: fixOf(placed.changes, success, stores) };
-      if (!placed.changes.some(({ isMisplaced }) => isMisplaced)) return found;
-      misplaced ??= found;
+      if (placed.changes.some((change) => mayReverseLockOrder(change, pair[0].rerun)))
+        end(search, { cure: adviceOnLockOrder(found.fix), notTried: notTried('lock-order') });
+      else if (placed.changes.some(({ isMisplaced }) => isMisplaced)) misplaced ??= found;
+      else return found;
     }
     return misplaced;
   }

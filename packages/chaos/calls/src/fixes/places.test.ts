@@ -4,7 +4,7 @@ import type { Line } from '../instruments/code/sources.ts';
 import type { Call } from '../instruments/trace/call.ts';
 import { sqlCalls } from '../testing/sql-calls.ts';
 import { type Change, carriedOver } from './candidate.ts';
-import { outsideCallIn } from './outside-calls.ts';
+import { mayReverseLockOrder, outsideCallIn } from './hazards.ts';
 import { commonDepthsOf, Places } from './places.ts';
 
 const SOURCE = `def load_card(id):
@@ -31,7 +31,12 @@ function linesAt(...numbers: readonly number[]): readonly Line[] {
   });
 }
 
-const [visit, read, update, note] = ['insert into visits', 'select * from cards', 'update cards', 'insert into notes'];
+const [visit, read, update, note] = [
+  'insert into visits',
+  'select * from cards',
+  'update cards set n',
+  'insert into notes',
+];
 const stacks = { [visit]: [10], [read]: [2, 4, 13, 11], [update]: [7, 5, 13, 11], [note]: [8, 5, 13, 11] };
 
 interface Project {
@@ -123,4 +128,13 @@ test('a repair is not carried to a partner that sends its read from a line of it
     carriedOver({ name: '', changes }, [partner, request])?.changes.map(({ lane }) => lane);
 
   expect([lanesWith(partnerWith(update)), lanesWith(partnerWith(read, update))]).toEqual([[1], undefined]);
+});
+
+test.each([
+  [1, false],
+  [2, true],
+])('a lock before two updates of its table may reverse the order of locks (%i rows)', async (rows, may) => {
+  const [lock] = await placed([LOCK], { calls: sqlCalls('begin', read, update, update, 'commit') });
+
+  expect(mayReverseLockOrder(lock!, { countChangedRows: () => rows })).toBe(may);
 });

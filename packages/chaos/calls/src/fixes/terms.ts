@@ -43,6 +43,10 @@ type Forms = Partial<Record<Term['kind'], Readonly<Record<string, Term['of']>>>>
 
 const listed = (names: readonly string[], quote = "'"): string => names.map((one) => quote + one + quote).join(', ');
 
+/** Only PostgreSQL minds the case of a name without quotes. */
+export const inSql = (name: string, isPostgres: boolean): string =>
+  isPostgres && /[^a-z\d_]|^(user|order|group)$/.test(name) ? `"${name}"` : name;
+
 /** A test of Django's `TestCase` runs in a transaction that has had its first statement. */
 const DJANGO_LEVEL =
   'if not connection.savepoint_ids: connection.cursor().execute("SET TRANSACTION ISOLATION LEVEL SERIALIZABLE")';
@@ -114,8 +118,9 @@ const typeorm: Forms = {
     find: ({ source, isJoin }) => isFind(source) && !isJoin && `lock: { mode: ${WRITE} }`,
     'find with a join': ({ source, table }) => isFind(source) && `lock: { mode: ${WRITE}, tables: ['${table}'] }`,
     builder: ({ source, isJoin }) => isBuilder(source) && !isJoin && `.setLock(${WRITE})`,
+    // The builder puts this alias into its SQL without quotes.
     'builder with a join': ({ source, alias }) =>
-      isBuilder(source) && alias && `.setLock(${WRITE}, undefined, ['${alias}'])`,
+      isBuilder(source) && alias && `.setLock(${WRITE}, undefined, ['${inSql(alias, true)}'])`,
     [OWN_QUERY]: ({ model }) =>
       model && `await manager.find(${model}, { where: …, loadEagerRelations: false, lock: { mode: ${WRITE} } })`,
   },
@@ -170,10 +175,6 @@ const keysOf = ({ columns }: Use): string => `{ ${columns.map((one) => `'${one}'
 
 const mongoose: Forms = { 'unique-index': { schema: (use) => `schema.index(${keysOf(use)})` } };
 const mongodb: Forms = { 'unique-index': { collection: (use) => `collection.createIndex(${keysOf(use)})` } };
-
-/** Only PostgreSQL minds the case of a name without quotes. */
-export const inSql = (name: string, isPostgres: boolean): string =>
-  isPostgres && /[^a-z\d_]|^(user|order|group)$/.test(name) ? `"${name}"` : name;
 
 const sql: Forms = {
   lock: {

@@ -15,8 +15,15 @@ test.each<[string, FixChange[], string]>([
   ],
   [
     'a query of its own names the shared read',
-    [{ ...lock, form: 'own query', sentAt: at(3, 'find', 'db.py') }],
-    'Lock the row of cards just before cards.py:21, using X. Take the condition from the read at db.py:3, which other code runs too.',
+    [
+      {
+        ...lock,
+        form: 'own query',
+        call: 'select * from cards where cards.id = ?::uuid limit ?',
+        sentAt: at(3, 'find', 'db.py'),
+      },
+    ],
+    'Lock the row of cards just before cards.py:21, using X. Take the condition from the read at db.py:3, which other code runs too (id = ?).',
   ],
   [
     'a transaction names the commits in its way',

@@ -57,11 +57,17 @@ function sentenceOfLocks(changes: Alike): string {
   const reads = placesOf(changes.map(({ sentAt }) => sentAt));
   return [
     `Lock the row of ${table} just before ${places}, using ${code}.`,
-    reads ? `Take the condition from the read at ${reads}, which other code runs too.` : [],
+    reads ? `Take the condition from the read at ${reads}, which other code runs too${conditionOf(changes[0])}.` : [],
     hasSnapshot ? "Go on with the row that this query returns, since MySQL's plain reads see an older snapshot." : [],
   ]
     .flat()
     .join(' ');
+}
+
+/** A helper may send several reads from one line. */
+function conditionOf({ call = '' }: FixChange): string {
+  const [, condition] = / where (.{1,120}?)(?: order by | limit |$)/.exec(call.replace(/::\w+|\w+\./g, '')) ?? [];
+  return condition ? ` (${condition})` : '';
 }
 
 function sentenceOfLevel(changes: Alike): string {
@@ -89,6 +95,8 @@ const REASONS = {
   'no-repair': 'The tool has no such repair to try.',
   'still-fails': 'No lock, index or transaction that was tried has made its cases pass.',
   'shared-code': 'It has worked for these requests, but other code runs the same lines, and was not tried.',
+  'lock-order':
+    'A lock on one of those rows has worked, but may deadlock with a request that locks them in another order.',
   'no-time': 'The time of --for was over.',
 };
 
@@ -102,3 +110,9 @@ export const overOutsideCall = (call: string): NotTried => ({
 
 export const adviceAroundCall = (call: string): string =>
   `These writes commit separately, on both sides of ${call}. Undo the earlier ones after an error, or let a retry or a job finish the rest.`;
+
+export function adviceOnLockOrder({ changes }: TriedFix): string {
+  const locks = changes.filter(({ kind }) => kind === 'lock');
+  const place = placesOf(locks) ? ` just before ${placesOf(locks)}` : '';
+  return `Lock all rows of ${locks[0]!.table} that the request changes${place}, with one query that orders them by their key. Keep that transaction open until the last write.`;
+}

@@ -100,7 +100,7 @@ const triedFixSchema = z.strictObject({
 
 /** The reason why a finding has only advice. */
 const notTriedSchema = z.strictObject({
-  cause: z.enum(['not-repeatable', 'no-repair', 'still-fails', 'outside-call', 'shared-code', 'no-time']),
+  cause: z.enum(['not-repeatable', 'no-repair', 'still-fails', 'outside-call', 'shared-code', 'lock-order', 'no-time']),
   /** As a sentence. */
   why: z.string(),
 });

@@ -1,5 +1,5 @@
 import type { DataLibrary } from '@qflow/core';
-import { escapeRegExp } from 'es-toolkit';
+import { escapeRegExp, uniqBy } from 'es-toolkit';
 import type { SourceText } from './sources.ts';
 
 /** The definition of a table in the project's code. */
@@ -48,7 +48,9 @@ export function modelOf(table: string, library: DataLibrary, texts: readonly Sou
     return table.toLowerCase() === `${app}_${name.toLowerCase()}`;
   };
   const named = all.filter((one) => namedIn(one)?.toLowerCase() === table.toLowerCase());
-  const [only, other] = named.length > 0 ? named : all.filter((one) => !namedIn(one) && isDerived(one));
+  const fitting = named.length > 0 ? named : all.filter((one) => !namedIn(one) && isDerived(one));
+  // A generated client has a copy of its schema.
+  const [only, other] = uniqBy(fitting, ({ text }) => text.trim());
   return other === undefined ? only : undefined;
 }
 

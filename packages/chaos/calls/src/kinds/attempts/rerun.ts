@@ -2,6 +2,7 @@ import type { Attempt, Rerun, RerunOptions } from '../../cases/case.ts';
 import type { Execution } from '../../instruments/harness/execution.ts';
 import type { Reference } from '../../instruments/harness/reference.ts';
 import { firstSampleOf } from '../../instruments/harness/reference.ts';
+import { isSameTable } from '../../instruments/trace/call.ts';
 import type { Context } from './context.ts';
 import { graderIn } from './judged.ts';
 import { tentatively } from './tentatively.ts';
@@ -33,6 +34,10 @@ export function rerunOf(
 
   return {
     scenario: references[0].scenario,
+    countChangedRows: (table) =>
+      firstSampleOf(references[0]).facts.filter(
+        ({ kind, subject }) => kind === 'changed' && isSameTable(subject, table),
+      ).length,
     async relearn() {
       for (const reference of references) await context.sampler.extend(reference, 1);
     },

@@ -165,8 +165,9 @@ export class PausedServer implements Sandbox {
     const { log, stores, run } = this.instruments;
     const { what, why } = replacedPart(part);
     log.leaveOut(what, why);
+    const name = part.kind === 'mock' ? `the mocked call of ${what}` : what;
     if (['mock', 'mail', 'job'].includes(part.kind))
-      this.#mocked.at(-1)!.calls.push({ name: what, timeNs: run.cluster.clock.nowNs() });
+      this.#mocked.at(-1)!.calls.push({ name, timeNs: run.cluster.clock.nowNs() });
     if (part.kind === 'cache') this.#hasReplacedCache = true;
     if (part.kind === 'mail') stores.onReplaced('mail');
     if (part.kind === 'job') stores.onReplaced(`job ${part.name}`);

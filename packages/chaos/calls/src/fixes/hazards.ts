@@ -1,6 +1,8 @@
+// The harm that a repair can do although its trial passes, since a trial has only the requests that showed the bug.
 import { traitsOf } from '@qflow/protocols';
+import type { Rerun } from '../cases/case.ts';
 import type { Sandbox } from '../instruments/harness/instruments.ts';
-import type { Call } from '../instruments/trace/call.ts';
+import { type Call, isAmong, mainTableOf } from '../instruments/trace/call.ts';
 import { isStatement } from '../instruments/trace/statement.ts';
 import { transactionOf } from './candidate.ts';
 import type { PlacedChange } from './places.ts';
@@ -32,4 +34,17 @@ export function outsideCallIn(change: PlacedChange, sandbox: Pick<Sandbox, 'mock
   return sandbox
     .mockedCallsAround?.(call.startNs)
     .find(({ name, timeNs }) => fromNs < timeNs && timeNs < untilNs && !LOCAL_MOCKS.test(name))?.name;
+}
+
+/**
+ * Whether a lock takes one of several rows of its table that the request updates, as in a transfer. Other requests may lock those rows
+ * in another order, and would then deadlock with this one.
+ */
+export function mayReverseLockOrder(
+  { kind, request, call }: PlacedChange,
+  rerun: Pick<Rerun, 'countChangedRows'>,
+): boolean {
+  const table = mainTableOf(call);
+  const updates = request.calls.filter(({ shape, writes }) => shape.startsWith('update ') && isAmong(table, writes));
+  return kind === 'lock' && updates.length > 1 && rerun.countChangedRows(table) > 1;
 }
