@@ -43,6 +43,8 @@ const comparable = (output: string): string =>
   output
     // Workers confirm their findings in any order.
     .replace(/(^Found: .*\n)+/m, (lines) => `${lines.trimEnd().split('\n').sort().join('\n')}\n`)
+    // A terminal gets the short form of this command.
+    .replaceAll(/(?<=^ {2}Repeat: .*?) -- .*/gm, '')
     // The tests leave their cards, so an id depends on those that its worker has run before.
     .replaceAll(/\/cards\/\d+/g, '/cards/1')
     .replaceAll(/ in [\d.]+ m?s\b/g, ' in some time')

@@ -1,7 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import type { DataLibrary } from '@qflow/core';
-import { isEqual, uniq, uniqWith } from 'es-toolkit';
 import { expect, test, vi } from 'vitest';
 import { terms } from '../../packages/chaos/calls/src/fixes/terms.ts';
 import { applyFixes } from './apply-fix.ts';
@@ -70,14 +69,12 @@ async function rowsAppliedIn(library: DataLibrary, { project, files, faults, gen
     failures.filter(({ fix }) => fix === undefined).map(({ title }) => title),
     before[0]!.said,
   ).toEqual([]);
-  const changes = uniqWith(
-    failures.flatMap(({ fix }) => fix!.changes),
-    isEqual,
-  );
+  const all = failures.flatMap(({ fix }) => fix!.changes);
+  const changes = [...new Map(all.map((one) => [JSON.stringify(one), one])).values()];
   applyFixes(cwd, changes, files);
 
   for (const { status, said } of [...(await runAll()), again(failures[0]!.id)]) expect(status, said).toBe(0);
-  return uniq(changes.map((one) => `${one.library} ${one.kind}: ${one.form}`)).sort();
+  return [...new Set(changes.map((one) => `${one.library} ${one.kind}: ${one.form}`))].sort();
 }
 
 test.each(Object.keys(examples) as DataLibrary[])('each term of %s works as it is printed', async (library) => {

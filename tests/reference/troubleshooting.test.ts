@@ -11,6 +11,7 @@ const page = readFileSync(join(root, 'docs/testing/troubleshooting.md'), 'utf8')
 /** The files and folders of `packages/chaos` that can stop `test`, or that have the words for that. */
 const SOURCES = [
   'command/src/commands/again.ts',
+  'command/src/commands/again-stored.ts',
   'command/src/commands/run-files.ts',
   'command/src/commands/test.ts',
   'command/src/commands/test-stores.ts',

@@ -74,7 +74,9 @@ test('a save that inserts a deleted row again is named so, and gets a lock', asy
 test('a commit after the response is one cause for all endpoints, with its own fix', async () => {
   const { said } = await (await library('rename', 'late')).run('calls');
 
-  expect(said).toMatch(/# the late commit.*Fix: +Commit before the response.*same fix.*Failed: 1 wrong data ·/s);
+  expect(said).toMatch(
+    /# the late commit.*Fix \(not tried\): Commit before the response.*same fix.*Failed: 1 wrong data ·/s,
+  );
 });
 
 test.each([

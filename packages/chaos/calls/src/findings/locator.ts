@@ -264,7 +264,7 @@ export class Locator {
     if (frame === undefined) return [];
     const source = await (await this.#files()).excerptAt(frame);
     const { changes } = this.#located;
-    const changed = changes && (await (await this.#files()).changedAmong([frame, ...callers], changes));
+    const changed = changes && (await (await this.#files()).changedAmong([frame, ...callers], changes.changedLinesOf));
     const shown = callers.slice(0, MOST_CALLERS);
     return [{ ...frame, ...(source && { source }), remark, callers: shown, ...(changed && { changed }) }];
   }

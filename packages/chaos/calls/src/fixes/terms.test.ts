@@ -10,3 +10,10 @@ test('where the source shows no model, the change is given in SQL', () => {
     { library: 'sql', code: 'ALTER TABLE "Cards" ADD UNIQUE (card_id)' },
   ]);
 });
+
+test.each([
+  ['django', 'card = Member.objects.get(pk=1).card'],
+  ['sqlalchemy', 'card = session.get(Member, 1).card'],
+] as const)('%s locks a related row by a query of its own', (library, source) => {
+  expect(termOf(library, 'lock', { ...use, source, model: 'Card' }).form).toBe('own query');
+});

@@ -47,15 +47,18 @@ const listed = (names: readonly string[], quote = "'"): string => names.map((one
 export const inSql = (name: string, isPostgres: boolean): string =>
   isPostgres && /[^a-z\d_]|^(user|order|group)$/.test(name) ? `"${name}"` : name;
 
+/** One line of Python may also read a related row, as `Member.objects.get(…).card` does. A term on its query would lock the member. */
+const namesModel = ({ source, model }: Use): boolean => model === undefined || source.split(/\W/).includes(model);
+
 /** A test of Django's `TestCase` runs in a transaction that has had its first statement. */
 const DJANGO_LEVEL =
   'if not connection.savepoint_ids: connection.cursor().execute("SET TRANSACTION ISOLATION LEVEL SERIALIZABLE")';
-const isQuerySet = (source: string): boolean => /\.(objects|filter|select_related)\b/.test(source);
+const isQuerySet = (use: Use): boolean => namesModel(use) && /\.(objects|filter|select_related)\b/.test(use.source);
 
 const django: Forms = {
   lock: {
-    queryset: ({ source, isJoin }) => isQuerySet(source) && !isJoin && 'select_for_update()',
-    join: ({ source }) => isQuerySet(source) && 'select_for_update(of=["self"])',
+    queryset: (use) => isQuerySet(use) && !use.isJoin && 'select_for_update()',
+    join: (use) => isQuerySet(use) && 'select_for_update(of=["self"])',
     [OWN_QUERY]: ({ model, isPostgres }) =>
       model && `list(${model}.objects.select_for_update(${isPostgres ? 'of=["self"]' : ''}).filter(…))`,
   },
@@ -70,16 +73,17 @@ const django: Forms = {
   },
 };
 
-const isGet = (source: string): boolean => /\b(session|db)\.(get|get_one)\(/i.test(source);
-const isSelect = (source: string): boolean => /\bselect\(|\.query[.(]/.test(source) && !/\.get\w*\(/.test(source);
+const isGet = (use: Use): boolean => namesModel(use) && /\b(session|db)\.(get|get_one)\(/i.test(use.source);
+const isSelect = (use: Use): boolean =>
+  namesModel(use) && /\bselect\(|\.query[.(]/.test(use.source) && !/\.get\w*\(/.test(use.source);
 const awaited = (code: string, { isAsync }: Use): string => (isAsync ? `await ${code}` : code);
 
 const sqlalchemy: Forms = {
   lock: {
-    get: ({ source, isJoin }) => isGet(source) && !isJoin && 'with_for_update=True',
-    'get with a join': ({ source, model }) => isGet(source) && model && `with_for_update={"of": ${model}}`,
-    select: ({ source, isJoin }) => isSelect(source) && !isJoin && 'with_for_update()',
-    join: ({ source, model }) => isSelect(source) && model && `with_for_update(of=${model})`,
+    get: (use) => isGet(use) && !use.isJoin && 'with_for_update=True',
+    'get with a join': (use) => isGet(use) && use.model && `with_for_update={"of": ${use.model}}`,
+    select: (use) => isSelect(use) && !use.isJoin && 'with_for_update()',
+    join: (use) => isSelect(use) && use.model && `with_for_update(of=${use.model})`,
     [OWN_QUERY]: (use) =>
       use.model && awaited(`session.scalar(select(${use.model}).where(…).with_for_update(of=${use.model}))`, use),
   },

@@ -93,7 +93,7 @@ function spanOf(change: FixChange): string {
 const REASONS = {
   'not-repeatable': 'A single run cannot repeat this failure from the same state.',
   'no-repair': 'The tool has no such repair to try.',
-  'still-fails': 'No lock, index or transaction that was tried has made its cases pass.',
+  'still-fails': 'Its cases still failed under each repair that the proxy could make.',
   'shared-code': 'It has worked for these requests, but other code runs the same lines, and was not tried.',
   'lock-order':
     'A lock on one of those rows has worked, but may deadlock with a request that locks them in another order.',

@@ -30,7 +30,7 @@ export interface Known {
   readonly paths: readonly { readonly name: string; readonly effect?: string | undefined }[];
 }
 
-function* resultsIn(directories: readonly string[]): Iterable<ChaosTestResults> {
+export function* resultsIn(directories: readonly string[]): Iterable<ChaosTestResults> {
   for (const directory of directories) {
     const result = readResult(join(directory, 'result.json'));
     if (result !== undefined) yield result;

@@ -1,7 +1,7 @@
 import { type ChaosTestResults, hasVerdict, Misuse, unitsOf } from '@qflow/core';
 import { detailsOf } from '@qflow/report';
 import { exitCodes, type Io } from '@qflow/runner/terminal';
-import { type Known, type Stage, storedFinding } from './again-stored.ts';
+import { type Known, resultsIn, type Stage, storedFinding } from './again-stored.ts';
 
 export interface AgainFlags {
   readonly in: string;
@@ -47,7 +47,7 @@ function knownOf(id: string, typed: readonly string[], flags: AgainFlags, io: Io
   if (typed.length > 0 && typed[0] !== 'test' && typed[0] !== 'run')
     throw new Misuse(
       '--',
-      'the words after "--" have to begin with "test" or "run"; copy the whole line after "Repeat:"',
+      'the words after "--" have to begin with "test" or "run"; use the whole line after "Repeat:"',
     );
   const stored = storedFinding(id, flags.in, io.workingDirectory);
   if (stored instanceof Misuse && typed.length === 0) throw stored;
@@ -69,7 +69,9 @@ async function runPaths(known: Known, io: Io, main: Main): Promise<number> {
   let isOpen = false;
   for (const stage of known.ofPaths) {
     io.error(`${stage.line}\n`);
-    const exitCode = await main(withAllTests(stage), { onResult: (result) => results.push(result) });
+    const exitCode = await main(withAllTests(stage), {
+      onResult: (directory) => results.push(...resultsIn([directory])),
+    });
     if (exitCode === exitCodes.failed)
       return end(exitCode, `The paths of ${id} still fail. The findings above tell whether by this bug or by another.`);
     if (exitCode !== exitCodes.done && exitCode !== exitCodes.open) return exitCode;

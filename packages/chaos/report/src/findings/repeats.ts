@@ -8,6 +8,7 @@ import {
   type RerunSelection,
   unitsOf,
 } from '@qflow/core';
+import { uniq } from 'es-toolkit/array';
 import { detailsOf } from '../details.ts';
 import { groupsOf } from './groups.ts';
 import { findingsOfRun } from './wording.ts';
@@ -61,8 +62,8 @@ function repeatsOf(occurrences: readonly Occurrence[]): readonly Repeat[] {
   const areKnown = tests.every((names) => names?.every((name) => !name.includes('***')));
   const { rerun } = occurrences[0]!.detail;
   const selection = {
-    endpoints: [...new Set(endpoints)],
-    tests: areKnown ? [...new Set(tests.flatMap((names) => names!))] : [],
+    endpoints: uniq(endpoints),
+    tests: areKnown ? uniq(tests.flatMap((names) => names!)) : [],
   };
   return rerun ? [{ rerun, selection }] : [];
 }

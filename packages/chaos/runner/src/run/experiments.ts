@@ -112,7 +112,7 @@ async function runSuite(run: Admitted, { options, earlier, note, trial, pool, sp
   }
   const isBrief = isOfEndpointsAlone(run, { experiments: options.catalogue });
   const exitCode = writtenDown(result, earlier, run, isBrief);
-  io.onResult?.(result);
+  io.onResult?.(directory.path);
   writeShard(request, { kind: 'experiments', result, figures }, directory, io);
   await exportTelemetry(result, io.environment, note);
   if (keep !== null) prune(readHistory(root), keep);

@@ -1,5 +1,3 @@
-import type { ChaosTestResults } from '@qflow/core';
-
 /** What the command asks of the process that it runs in, so that tests can stand in for it. */
 export interface Io {
   readonly environment: Readonly<Record<string, string | undefined>>;
@@ -8,8 +6,8 @@ export interface Io {
   readonly colors: boolean;
   out(text: string): void;
   error(text: string): void;
-  /** For a command that judges the runs of another. */
-  onResult?(result: ChaosTestResults): void;
+  /** A run has written its result into this directory. It is for a command that judges the runs of another. */
+  onResult?(directory: string): void;
   /** Columns of the terminal behind `out`, or undefined where there is none. */
   columns(): number | undefined;
   /** What a thread executes that runs in simulation; absent: such runs take place in this thread, one after the other. */

@@ -4,7 +4,6 @@ import { isAbsolute, join, relative } from 'node:path';
 import type { FailedCall, SourceFrame } from '@qflow/adapters';
 import type { DataLibrary, Frame } from '@qflow/core';
 import { pathInRepository } from '@qflow/host';
-import type { Changes } from '../changes/changes.ts';
 import { getOrInsert } from '../get-or-insert.ts';
 import { statementAround, statementAt } from './excerpt.ts';
 import { libraryAmong } from './library.ts';
@@ -130,7 +129,10 @@ export class Sources {
   }
 
   /** The first of these own frames whose statement has a changed line. */
-  async changedAmong(frames: readonly Frame[], { changedLinesOf }: Changes): Promise<Frame | undefined> {
+  async changedAmong(
+    frames: readonly Frame[],
+    changedLinesOf: (file: string) => Promise<readonly number[]>,
+  ): Promise<Frame | undefined> {
     for (const frame of frames) {
       const { first, last } = statementAround(await this.#linesOf(frame), frame.line ?? 0);
       const changed = await changedLinesOf(this.#paths.get(frame.file ?? '') ?? '');

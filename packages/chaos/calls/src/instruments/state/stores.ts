@@ -13,7 +13,6 @@ import {
   StoreTooLarge,
 } from '@qflow/protocols/readers';
 import type { Application } from '@qflow/systems';
-import { isSameTable } from '../trace/call.ts';
 import { isStartedByRun, protocolOf, storeUrlOf, trafficOf } from './dependencies.ts';
 
 export interface Change extends RowChange {
@@ -199,8 +198,10 @@ export class Stores {
 
   /** A table's name as its server spells it. Shapes have it in lower case. */
   spellingOf(table: string): string {
-    const names = this.#sources.flatMap(({ mirror }) => mirror.tables);
-    return (names.find((name) => isSameTable(name, table)) ?? table).replace(/^.*\./, '');
+    const [wanted = '', ...names] = [table, ...this.#sources.flatMap(({ mirror }) => mirror.tables)].map((name) =>
+      name.replace(/^.*\./, ''),
+    );
+    return names.find((name) => name.toLowerCase() === wanted.toLowerCase()) ?? wanted;
   }
 
   /** A copy of the databases, as of the last reading. */
