@@ -26,6 +26,8 @@ type Context = Pick<Instruments, 'run' | 'application' | 'waits' | 'sandbox'>;
 export interface Site {
   /** The project's lines from that of the statement on, the innermost first. */
   readonly lines: readonly Line[];
+  /** False where neither an adapter nor a log has given a stack. */
+  readonly hasStack: boolean;
   /** Its first line builds the statement, and does not leave that to a helper of the project. */
   readonly isDirect: boolean;
   /** The library in whose terms that line is written. */
@@ -119,6 +121,7 @@ export class Locator {
     const library = await this.#libraryAt(first ?? {}, request, call);
     return {
       lines,
+      hasStack: own.length + whole.length > 0,
       isDirect: first === own[0] || spellsSql(lines[0]?.source ?? ''),
       library,
       manager: whole.length === 0 && sources.isOfDjango ? 'django' : managerAmong(whole),

@@ -13,6 +13,8 @@ export interface Change {
   readonly call: Call;
   /** Of a transaction. */
   readonly last?: Call;
+  /** Of a transaction around all writes: it may leave out those at its ends. */
+  readonly mayShrink?: true;
   /** Of a lock: the last write that it protects. */
   readonly write?: Call;
   /** Of an index. */

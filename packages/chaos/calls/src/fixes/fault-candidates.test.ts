@@ -23,10 +23,3 @@ test('one transaction goes around the writes, but not around an earlier stamp', 
 test('writes that share a transaction get none', () => {
   expect(changesOf(sqlCalls('begin', order, invoice, 'commit'))).toEqual([]);
 });
-
-test('a narrower transaction leaves the last write out, which may be that of a session', () => {
-  expect(changesOf(sqlCalls(order, invoice, stamp))).toEqual([
-    [order, stamp],
-    [order, invoice],
-  ]);
-});

@@ -1,12 +1,8 @@
-import { uniq } from 'es-toolkit';
 import type { Occurrence } from '../findings/occurrence.ts';
 import { isAmong } from '../instruments/trace/call.ts';
 import { areInOneTransaction, type Candidate, isSql, transactionAround } from './candidate.ts';
 
-/**
- * One transaction around the writes of a request that fails halfway. It closes every gap between their commits.
- * The widest comes first. The others leave out writes at its ends, which may be those of a middleware.
- */
+/** One transaction around the writes of a request that fails halfway. It closes every gap between their commits. */
 export function candidatesOfFault({ violation, requests = [], subject }: Occurrence): readonly Candidate[] {
   const [request] = requests;
   if (request === undefined || !['half-done', 'stuck-retry'].includes(violation.rule)) return [];
@@ -14,14 +10,9 @@ export function candidatesOfFault({ violation, requests = [], subject }: Occurre
   const stamps = subject?.noise?.stamps.map(({ table }) => table) ?? [];
   const damaged = 'left' in violation ? violation.left.map(({ fact }) => fact.subject) : [];
   const writes = request.calls.filter((call) => isSql(call) && call.kind === 'write' && !call.isOfJob);
-  const start = writes.findIndex((call) => call.writes.some((one) => !isAmong(one, stamps) || isAmong(one, damaged)));
-  const ofDamage = writes.findIndex((call) => call.writes.some((one) => isAmong(one, damaged)));
-  return uniq([start, ofDamage]).flatMap((from) =>
-    [writes.length - 1, writes.length - 2].flatMap((until) => {
-      const [first, last] = [writes[from], writes[until]];
-      if (first === undefined || last === undefined || from >= until || areInOneTransaction(request, first, last))
-        return [];
-      return { name: 'transaction', changes: [transactionAround(request, 0, first, last)] };
-    }),
-  );
+  const first = writes.find((call) => call.writes.some((one) => !isAmong(one, stamps) || isAmong(one, damaged)));
+  const last = writes.at(-1);
+  if (first === undefined || last === undefined || first === last || areInOneTransaction(request, first, last))
+    return [];
+  return [{ name: 'transaction', changes: [{ ...transactionAround(request, 0, first, last), mayShrink: true }] }];
 }

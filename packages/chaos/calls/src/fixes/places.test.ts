@@ -45,21 +45,36 @@ interface Project {
   readonly other?: string;
   readonly senders?: readonly string[];
   readonly commitAt?: readonly number[];
+  readonly mayShrink?: true;
 }
 
 /** @param changes the kind of each, with the shapes of its first and its last call */
 async function placed(
   changes: readonly (readonly [Change['kind'], string, string])[],
-  { calls = sqlCalls(visit, read, update, note), other = '', senders = [], commitAt = [] }: Project = {},
+  { calls = sqlCalls(visit, read, update, note), other = '', senders = [], commitAt = [], mayShrink }: Project = {},
 ) {
   const request = { name: 'POST /spend', calls };
   const texts = [SOURCE, other].map((text, at) => ({ path: at ? '/other.py' : '/app.py', text, isTest: false }));
   const siteOf = async (_: unknown, { shape }: Call): Promise<Site> => {
-    return { lines: linesAt(...(stacks[shape] ?? commitAt)), isDirect: true, library: 'sql', manager: 'sql', texts };
+    return {
+      lines: linesAt(...(stacks[shape] ?? commitAt)),
+      hasStack: true,
+      isDirect: true,
+      library: 'sql',
+      manager: 'sql',
+      texts,
+    };
   };
   const own = changes.map(([kind, ...shapes]): Change => {
     const [call, last] = shapes.map((wanted) => calls.find(({ shape }) => shape === wanted)!) as [Call, Call];
-    return { kind, lane: 0, request, call, [kind === 'lock' ? 'write' : 'last']: last };
+    return {
+      kind,
+      lane: 0,
+      request,
+      call,
+      ...(mayShrink && { mayShrink }),
+      [kind === 'lock' ? 'write' : 'last']: last,
+    };
   });
   return (await new Places({ siteOf, sendersOf: () => senders }, { name: '', changes: own }).find()).changes;
 }
@@ -91,7 +106,10 @@ test('a transaction is a block of one function, and grows to all calls of its li
 });
 
 test('no transaction begins in a middleware', async () => {
-  expect(await placed([['transaction', visit, update]])).toMatchObject([{ isMisplaced: true }]);
+  expect(await placed([['transaction', visit, note]])).toMatchObject([{ isMisplaced: true }]);
+  expect(await placed([['transaction', visit, note]], { mayShrink: true })).toMatchObject([
+    { isMisplaced: false, call: { shape: update }, line: { frame: { line: 7 } } },
+  ]);
 });
 
 test('two functions without a name are one only if they have the same callers', () => {

@@ -12,7 +12,15 @@ import type { Line } from '../instruments/code/sources.ts';
 import type { Call } from '../instruments/trace/call.ts';
 import { isStatement } from '../instruments/trace/statement.ts';
 import { privateDepthOf } from './callers.ts';
-import { type Candidate, type Change, callsBetween, firstStatementBeside, transactionOf } from './candidate.ts';
+import {
+  areInOneTransaction,
+  type Candidate,
+  type Change,
+  callsBetween,
+  firstStatementBeside,
+  transactionAround,
+  transactionOf,
+} from './candidate.ts';
 
 export interface PlacedChange extends Change {
   readonly site: Site;
@@ -38,40 +46,66 @@ export interface Code {
   sendersOf(shape: string): readonly string[];
 }
 
+/** Of the writes before a handler, and of those after it. */
+const MOST_OF_MIDDLEWARE = 4;
 const NARROW = { before: false, after: false };
 
 const isSameLine = (one: Frame, other: Frame): boolean => one.file === other.file && one.line === other.line;
 
 export class Places {
   readonly #code: Code;
-  readonly #candidate: Candidate;
+  readonly #name: string;
+  readonly #changes: Change[];
 
-  constructor(code: Code, candidate: Candidate) {
+  constructor(code: Code, { name, changes }: Candidate) {
     this.#code = code;
-    this.#candidate = candidate;
+    this.#name = name;
+    this.#changes = [...changes];
   }
 
   async find(): Promise<PlacedCandidate> {
+    for (const [place, change] of this.#changes.entries())
+      if (change.mayShrink) this.#changes[place] = await this.#withoutMiddleware(change);
     const changes: PlacedChange[] = [];
-    for (const change of this.#candidate.changes) {
+    for (const change of this.#changes) {
       const site = await this.#siteOf(change.request, change.call);
       const plain = { ...change, site, line: site.lines[0], isWide: NARROW, isMisplaced: false };
       if (change.kind === 'unique-index') changes.push(plain);
       else changes.push(await (change.kind === 'lock' ? this.#lock(plain) : this.#transaction(plain)));
     }
-    return { name: this.#candidate.name, changes };
+    return { name: this.#name, changes };
+  }
+
+  /** The widest part of a transaction whose first and last write have a common function. */
+  async #withoutMiddleware(change: Change): Promise<Change> {
+    const { request, call, last } = change;
+    const writes = callsBetween(request, call, last!).filter(({ kind, to }) => kind === 'write' && to === call.to);
+    for (const [from, first] of writes.slice(0, MOST_OF_MIDDLEWARE + 1).entries()) {
+      const { lines, hasStack } = await this.#siteOf(request, first);
+      if (!hasStack) break;
+      for (const end of writes
+        .slice(from + 1)
+        .reverse()
+        .slice(0, MOST_OF_MIDDLEWARE + 1)) {
+        if (lines.length === 0 || areInOneTransaction(request, first, end)) break;
+        const { lines: ofEnd } = await this.#siteOf(request, end);
+        if (commonDepthsOf(lines, ofEnd)) return transactionAround(request, change.lane, first, end);
+      }
+    }
+    return change;
   }
 
   async #lock(lock: PlacedChange): Promise<PlacedChange> {
     const { request, call, site, lane } = lock;
-    if (site.lines.length === 0) return lock;
+    // A stack without a line of the entry is that of a middleware or a library.
+    if (site.lines.length === 0) return { ...lock, isMisplaced: site.hasStack };
     const [common] = commonDepthsOf(site.lines, (await this.#siteOf(request, lock.write!)).lines) ?? [];
     const depth = await this.#privateDepthOf(call, site, common);
     const line = site.lines[depth];
     if (line === undefined) return { ...lock, isMisplaced: true };
     if (depth === 0) return lock;
     const isWide = { before: true, after: false };
-    if (this.#candidate.changes.some((one) => one.lane === lane && one.last)) return { ...lock, line, isWide };
+    if (this.#changes.some((one) => one.lane === lane && one.last)) return { ...lock, line, isWide };
     // A lock ahead of that line has to be in the transaction of the read, so the shared function must not begin that.
     const edge = await this.#edgeOf(request, call, line, 'before');
     const start = firstStatementBeside(request, call);
@@ -83,8 +117,8 @@ export class Places {
 
   async #transaction(change: PlacedChange): Promise<PlacedChange> {
     const { request, site } = change;
-    const { lines: ofLast } = await this.#siteOf(request, change.last!);
-    if (site.lines.length + ofLast.length === 0) return change;
+    const { lines: ofLast, hasStack } = await this.#siteOf(request, change.last!);
+    if (!site.hasStack && !hasStack) return change;
     const [from, to] = commonDepthsOf(site.lines, ofLast) ?? [];
     if (from === undefined || to === undefined) return { ...change, until: ofLast[0], isMisplaced: true };
     const inner = { ...change, line: site.lines[from], until: ofLast[to] };
@@ -127,8 +161,8 @@ export class Places {
 
   async #privateDepthOf({ shape }: Call, site: Site, helpers = site.lines.length): Promise<number> {
     const tried: Site[] = [];
-    for (const { request, call } of this.#candidate.changes) tried.push(await this.#siteOf(request, call));
-    const names = this.#candidate.changes.map(({ request }) => request.name);
+    for (const { request, call } of this.#changes) tried.push(await this.#siteOf(request, call));
+    const names = this.#changes.map(({ request }) => request.name);
     const hasOtherSenders = this.#code.sendersOf(shape).some((name) => !names.includes(name));
     return privateDepthOf(site, { helpers, tried, hasOtherSenders });
   }
