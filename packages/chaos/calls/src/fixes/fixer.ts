@@ -123,7 +123,9 @@ export class Fixer {
       const changes = found.flatMap((one) => one.changes);
       const fix = joined(found.map((one) => one.fix));
       if (!changes.some(({ isMisplaced }) => isMisplaced)) return { name, changes, fix };
-      end(search, { cure: sentenceOfFix(fix), notTried: notTried('shared-code') });
+      // Without its lines, a repair in a middleware is worse advice than the cause.
+      const cure = changes.every(({ line }) => line !== undefined) && { cure: sentenceOfFix(fix) };
+      end(search, { ...cure, notTried: notTried('shared-code') });
     }
     return undefined;
   }

@@ -94,7 +94,7 @@ const REASONS = {
   'not-repeatable': 'A single run cannot repeat this failure from the same state.',
   'no-repair': 'The tool has no such repair to try.',
   'still-fails': 'Its cases still failed under each repair that the proxy could make.',
-  'shared-code': 'It has worked for these requests, but other code runs the same lines, and was not tried.',
+  'shared-code': 'A repair has worked, but only in lines that other code runs too.',
   'lock-order':
     'A lock on one of those rows has worked, but may deadlock with a request that locks them in another order.',
   'no-time': 'The time of --for was over.',
