@@ -106,6 +106,18 @@ describe('beside a getter that a page shares', () => {
     expect(again(id!)).toMatchObject({ status: 3, said: expect.stringContaining('no longer makes all its writes') });
   });
 
+  test('`again` passes for one fixed bug, and lists the other of its path', async () => {
+    const { run, again, edit } = await purses();
+    const { failures } = await run('--endpoint', 'POST /withdrawals');
+    const [race, fault] = ['serial-order', 'all-or-nothing'].map(
+      (check) => failures.find(({ id }) => id!.startsWith(check))!.id!,
+    );
+
+    edit('        db.commit()\n', '');
+    expect(again(fault!)).toMatchObject({ status: 0, said: expect.stringContaining(`as before: ${race}`) });
+    expect(again(race!)).toMatchObject({ status: 1 });
+  });
+
   test('no transaction spans a mock', async () => {
     const { failures, said } = await (await purses()).run('calls', '--endpoint', 'POST /payouts');
 

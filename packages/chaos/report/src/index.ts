@@ -5,7 +5,7 @@ export { idle, logLine, next } from './console/status.ts';
 export { detailsOf } from './details.ts';
 export { type AcceptEntry, acceptancesOf, matchEntries, untestedOf } from './findings/acceptances.ts';
 export { groupsOf } from './findings/groups.ts';
-export { occurrencesOfGroup, repeatsOfGroup } from './findings/repeats.ts';
+export { historyOfGroup, otherBugsBeside, repeatsOfGroup } from './findings/repeats.ts';
 export { findingsOfRun } from './findings/wording.ts';
 export { formats } from './formats/catalogue.ts';
 export type { ReportFile, ReportFormat } from './formats/format.ts';

@@ -9,7 +9,7 @@ import {
   selectionOf,
   unitsOf,
 } from '@qflow/core';
-import { findingsOfRun, occurrencesOfGroup, repeatsOfGroup } from '@qflow/report';
+import { detailsOf, findingsOfRun, historyOfGroup, otherBugsBeside, repeatsOfGroup } from '@qflow/report';
 import { readHistory, readResult, runsCompared } from '@qflow/runner/results';
 
 /** One run of `again`. */
@@ -26,6 +26,8 @@ export interface Known {
   readonly ofPaths: readonly Stage[];
   /** The tests that have failed before the fix. */
   readonly failedTests: readonly string[];
+  /** The ids of the findings that have failed before the fix, at other lines and without the same fix. */
+  readonly otherBugs: readonly string[];
   /** The paths of the finding, each with its endpoint. */
   readonly paths: readonly { readonly name: string; readonly effect?: string | undefined }[];
 }
@@ -61,7 +63,7 @@ export function storedFinding(id: string, folder: string, workingDirectory: stri
     if (finding === undefined) continue;
     const [shown] = finding.occurrences;
     if (shown.detail.rerun === undefined) throw new Misuse(id, `${path} has no command that repeats ${id}`);
-    const occurrences = occurrencesOfGroup(finding.id, resultsIn(directories.slice(place)));
+    const { occurrences, first } = historyOfGroup(finding.id, resultsIn(directories.slice(place)));
     const [ofCase, ...ofPaths] = [
       { rerun: shown.detail.rerun, selection: selectionOf(shown) },
       ...repeatsOfGroup(occurrences),
@@ -73,7 +75,9 @@ export function storedFinding(id: string, folder: string, workingDirectory: stri
       id: finding.id,
       ofCase: ofCase!,
       ofPaths: ofPaths.filter(({ line }) => line !== ofCase!.line),
-      failedTests: occurrences.at(-1)?.detail.tests?.failed ?? [],
+      // A later result may be that of a wrong fix.
+      failedTests: detailsOf(first!).flatMap(({ tests }) => tests?.failed ?? []),
+      otherBugs: otherBugsBeside(finding.id, first!),
       paths: pathsOf(shown),
     };
   }

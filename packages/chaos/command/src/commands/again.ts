@@ -1,11 +1,13 @@
 import { type ChaosTestResults, hasVerdict, Misuse, unitsOf } from '@qflow/core';
-import { detailsOf } from '@qflow/report';
+import { detailsOf, findingsOfRun } from '@qflow/report';
 import { exitCodes, type Io } from '@qflow/runner/terminal';
 import { type Known, resultsIn, type Stage, storedFinding } from './again-stored.ts';
 
 export interface AgainFlags {
   readonly in: string;
 }
+
+type Path = Known['paths'][number];
 
 /** Runs another command line, and gives its exit code. */
 type Main = (words: readonly string[], own: Partial<Io>) => Promise<number>;
@@ -29,18 +31,29 @@ export async function again(
 ): Promise<number> {
   const known = knownOf(id, typed, flags, io);
   const { ofCase, ofPaths } = known;
-  if (ofCase === undefined) return runPaths(known, io, main);
+  if (ofCase === undefined) return runPaths(known, io, main, false);
   io.error(`${ofCase.line}\n`);
   if (ofPaths.length === 0) return main(ofCase.words, {});
   // A fix often removes the case, and its run then ends without a verdict. That is no news for the user.
   const said: string[] = [];
-  const exitCode = await main(ofCase.words, { out: (text) => said.push(text), columns: () => undefined });
+  const own = { out: (text: string) => said.push(text), columns: () => undefined };
+  const { exitCode } = await runStage(ofCase.words, known, own, main);
   if (exitCode !== exitCodes.done && exitCode !== exitCodes.open) {
     for (const text of said) io.out(text);
     return exitCode;
   }
   io.error('\nThat case does not fail now, but a fix may only move a bug. All cases of its paths run next.\n');
-  return runPaths(exitCode === exitCodes.open ? known : { ...known, paths: [] }, io, main);
+  return runPaths(known, io, main, exitCode === exitCodes.open);
+}
+
+/** A run that fails only by other bugs, which the first run has had too, counts as done. */
+async function runStage(words: readonly string[], { otherBugs }: Known, own: Partial<Io>, main: Main) {
+  const results: ChaosTestResults[] = [];
+  const exitCode = await main(words, { ...own, onResult: (directory) => results.push(...resultsIn([directory])) });
+  const failing = results.flatMap(findingsOfRun).flatMap(({ id, status }) => (status === 'new' ? id : []));
+  const isByOthers =
+    exitCode === exitCodes.failed && failing.length > 0 && failing.every((id) => otherBugs.includes(id));
+  return isByOthers ? { exitCode: exitCodes.done, results, remaining: failing } : { exitCode, results, remaining: [] };
 }
 
 function knownOf(id: string, typed: readonly string[], flags: AgainFlags, io: Io): Known {
@@ -52,16 +65,17 @@ function knownOf(id: string, typed: readonly string[], flags: AgainFlags, io: Io
   const stored = storedFinding(id, flags.in, io.workingDirectory);
   if (stored instanceof Misuse && typed.length === 0) throw stored;
   const ofLog = { words: typed, line: `No result in ${flags.in} has ${id}, so all cases of its paths run.` };
-  const known = stored instanceof Misuse ? { id, ofPaths: [ofLog], failedTests: [], paths: [] } : stored;
+  const known = stored instanceof Misuse ? { id, ofPaths: [ofLog], failedTests: [], paths: [], otherBugs: [] } : stored;
   const { words, line } = known.ofCase ?? { words: typed, line: typed.join(' ') };
   if (words.some((word) => word.includes('***')))
     throw new Misuse(id, `a secret is masked in the command; put it back, and run: ${line}`);
   return known;
 }
 
-async function runPaths(known: Known, io: Io, main: Main): Promise<number> {
+async function runPaths(known: Known, io: Io, main: Main, isCaseGone: boolean): Promise<number> {
   const { id } = known;
   const results: ChaosTestResults[] = [];
+  const remaining: string[] = [];
   const end = (exitCode: number, text: string): number => {
     io.error(`\n${text}\n`);
     return exitCode;
@@ -69,9 +83,9 @@ async function runPaths(known: Known, io: Io, main: Main): Promise<number> {
   let isOpen = false;
   for (const stage of known.ofPaths) {
     io.error(`${stage.line}\n`);
-    const exitCode = await main(withAllTests(stage), {
-      onResult: (directory) => results.push(...resultsIn([directory])),
-    });
+    const { exitCode, ...ran } = await runStage(withAllTests(stage), known, {}, main);
+    results.push(...ran.results);
+    remaining.push(...ran.remaining);
     if (exitCode === exitCodes.failed)
       return end(exitCode, `The paths of ${id} still fail. The findings above tell whether by this bug or by another.`);
     if (exitCode !== exitCodes.done && exitCode !== exitCodes.open) return exitCode;
@@ -83,18 +97,21 @@ async function runPaths(known: Known, io: Io, main: Main): Promise<number> {
       exitCodes.failed,
       `The fix of ${id} does not pass, since these tests now fail:\n  ${broken.join('\n  ')}`,
     );
-  if (isOpen)
+  // The failure of another bug hides an untested path.
+  const isTested = ({ name }: Path): boolean => isStillWritten({ name }, results);
+  if (isOpen || (remaining.length > 0 && !known.paths.every(isTested)))
     return end(
       exitCodes.open,
       `These cases gave no verdict, so ${id} may remain. Remove the cause above, or start a full run.`,
     );
-  const lost = known.paths.find((path) => !isStillWritten(path, results));
+  const lost = known.paths.find((path) => isCaseGone && !isStillWritten(path, results));
   if (lost !== undefined)
     return end(
       exitCodes.open,
       `The case of ${id} is gone, and ${lost.name} no longer makes all its writes (${lost.effect}). If that is intended, start a full run.`,
     );
-  return exitCodes.done;
+  if (remaining.length === 0) return exitCodes.done;
+  return end(exitCodes.done, `${id} is fixed. The other bugs of its paths remain, as before: ${remaining.join(', ')}.`);
 }
 
 /** The first `--` begins the command of the tests, so the flag goes before the first `--test`. */
@@ -108,10 +125,10 @@ const failedTestsIn = (results: readonly ChaosTestResults[]): readonly string[] 
   results.flatMap(detailsOf).flatMap(({ tests }) => [...(tests?.failed ?? []), ...(tests?.othersFailed ?? [])]);
 
 /** `lines` and `carts` of the effect `adds lines; raises carts.total`. A fix may write them in another way. */
-const tablesOf = (effect = ''): readonly string[] =>
-  effect.split(/[;,] /).map((part) => part.split(' ').at(-1)!.split('.')[0]!);
+const tablesOf = (effect: string | undefined): readonly string[] =>
+  effect?.split(/[;,] /).map((part) => part.split(' ').at(-1)!.split('.')[0]!) ?? [];
 
-function isStillWritten({ name, effect }: Known['paths'][number], results: readonly ChaosTestResults[]): boolean {
+function isStillWritten({ name, effect }: Path, results: readonly ChaosTestResults[]): boolean {
   const units = results.flatMap(({ endpoints = [] }) => endpoints.flatMap(unitsOf));
   const writesAll = (present: string | undefined) => tablesOf(effect).every((one) => tablesOf(present).includes(one));
   return units.some((one) => one.name === name && hasVerdict(one) && writesAll(one.effect));

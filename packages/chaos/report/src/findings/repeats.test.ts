@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { type CaseFinding, type ChaosTestResults, type ExperimentResult, printRerun, resultSchema } from '@qflow/core';
 import { expect, test } from 'vitest';
-import { occurrencesOfGroup, repeatsOfGroup } from './repeats.ts';
+import { historyOfGroup, otherBugsBeside, repeatsOfGroup } from './repeats.ts';
 
 const fixture = resultSchema.parse(
   JSON.parse(readFileSync(new URL('../../fixtures/result.json', import.meta.url), 'utf8')),
@@ -57,7 +57,7 @@ function resultOf(
 }
 
 const commandsOfGroup = (id: string, results: ChaosTestResults[]) =>
-  repeatsOfGroup(occurrencesOfGroup(id, results)).map(({ rerun, selection }) => printRerun(rerun, selection));
+  repeatsOfGroup(historyOfGroup(id, results).occurrences).map(({ rerun, selection }) => printRerun(rerun, selection));
 
 const [a, b, other] = [findingOf('a', 'one'), findingOf('b', 'one'), findingOf('c', 'another')];
 const ofBoth = "qflow-chaos test races/tests --endpoint 'POST /a' --endpoint 'POST /b'";
@@ -96,4 +96,11 @@ test('a written operation runs its whole experiment', () => {
   expect(commandsOfGroup('a', [resultOf([ofOperation], undefined, keys)])).toEqual([
     'qflow-chaos run races/pay --seed 1',
   ]);
+});
+
+test('a fix has to remove the findings on its line, but no other bug of its paths', () => {
+  const at = (line: number, finding: CaseFinding) => ({ ...finding, places: [{ file: 'a.py', line }] });
+  const all = [at(1, a), at(1, b), at(2, findingOf('further', 'one')), findingOf('unplaced', 'one'), other];
+
+  expect(otherBugsBeside('a', resultOf(all, undefined)).toSorted()).toEqual(['c', 'further']);
 });

@@ -1,5 +1,6 @@
 import {
   type ChaosTestResults,
+  type Finding,
   findingsOf,
   groupBy,
   namesBehind,
@@ -8,7 +9,7 @@ import {
   type RerunSelection,
   unitsOf,
 } from '@qflow/core';
-import { uniq } from 'es-toolkit/array';
+import { isEqual, uniq } from 'es-toolkit';
 import { detailsOf } from '../details.ts';
 import { groupsOf } from './groups.ts';
 import { findingsOfRun } from './wording.ts';
@@ -24,15 +25,33 @@ const isWhole = (result: ChaosTestResults): boolean =>
   !detailsOf(result).some(({ isPartial, tests }) => isPartial || tests?.othersFailed) &&
   !result.endpoints?.some(({ cause }) => cause === 'not-selected');
 
-/** Of the finding and of all that are shown with it, back to the last whole run that has it. @param results the latest first */
-export function occurrencesOfGroup(id: string, results: Iterable<ChaosTestResults>): readonly Occurrence[] {
-  const all: Occurrence[] = [];
+/**
+ * The occurrences of a finding and of all that are shown with it, back to the last whole run that has it. `first` is the oldest of those
+ * results. @param results the latest first
+ */
+export function historyOfGroup(id: string, results: Iterable<ChaosTestResults>) {
+  const occurrences: Occurrence[] = [];
+  let first: ChaosTestResults | undefined;
   for (const result of results) {
     const group = groupsOf(findingsOfRun(result)).find((members) => members.some((one) => one.id === id));
-    all.push(...(group ?? []).flatMap(({ occurrences }) => occurrences));
-    if (group !== undefined && isWhole(result)) break;
+    if (group === undefined) continue;
+    occurrences.push(...group.flatMap((one) => one.occurrences));
+    first = result;
+    if (isWhole(result)) break;
   }
-  return all;
+  return { occurrences, first };
+}
+
+/** The ids of the failures that the fix of a finding need not remove: they share neither a line nor a tried fix with it. */
+export function otherBugsBeside(id: string, result: ChaosTestResults): readonly string[] {
+  const all = findingsOfRun(result).filter(({ status }) => status === 'new');
+  const group: readonly Finding[] = groupsOf(all).find((members) => members.some((one) => one.id === id)) ?? [];
+  const own = all.find((one) => one.id === id);
+  const lineOf = ({ places: [place] }: Finding) => place?.line && `${place.file}:${place.line}`;
+  // Without lines, only the group tells causes apart.
+  const isAlike = (one: Finding): boolean =>
+    !lineOf(one) || !lineOf(own!) || lineOf(one) === lineOf(own!) || (!!one.fix && isEqual(one.fix, own!.fix));
+  return own ? all.filter((one) => !(group.includes(one) && isAlike(one))).map((one) => one.id) : [];
 }
 
 /** The tests in which the cases of its paths have run. Undefined where the result does not tell. */
