@@ -81,9 +81,9 @@ async function runPaths(known: Known, io: Io, main: Main, isCaseGone: boolean): 
     return exitCode;
   };
   let isOpen = false;
-  for (const stage of known.ofPaths) {
+  for (const stage of known.ofPaths.map(withAllTests)) {
     io.error(`${stage.line}\n`);
-    const { exitCode, ...ran } = await runStage(withAllTests(stage), known, {}, main);
+    const { exitCode, ...ran } = await runStage(stage.words, known, {}, main);
     results.push(...ran.results);
     remaining.push(...ran.remaining);
     if (exitCode === exitCodes.failed)
@@ -115,10 +115,11 @@ async function runPaths(known: Known, io: Io, main: Main, isCaseGone: boolean): 
 }
 
 /** The first `--` begins the command of the tests, so the flag goes before the first `--test`. */
-function withAllTests({ words }: Stage): readonly string[] {
+function withAllTests({ words, line }: Stage): Stage {
   const place = words.indexOf('--test');
   const isOwn = place >= 0 && !words.slice(0, place).includes('--');
-  return isOwn ? words.toSpliced(place, 0, '--all-tests') : words;
+  if (!isOwn) return { words, line };
+  return { words: words.toSpliced(place, 0, '--all-tests'), line: line.replace(' --test ', ' --all-tests --test ') };
 }
 
 const failedTestsIn = (results: readonly ChaosTestResults[]): readonly string[] =>
