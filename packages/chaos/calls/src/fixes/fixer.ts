@@ -124,7 +124,7 @@ export class Fixer {
       const fix = joined(found.map((one) => one.fix));
       if (!changes.some(({ isMisplaced }) => isMisplaced)) return { name, changes, fix };
       // Without its lines, a repair in a middleware is worse advice than the cause.
-      const cure = changes.every(({ line }) => line !== undefined) && { cure: sentenceOfFix(fix) };
+      const cure = changes.every(({ line, last, until }) => line && (!last || until)) && { cure: sentenceOfFix(fix) };
       end(search, { ...cure, notTried: notTried('shared-code') });
     }
     return undefined;

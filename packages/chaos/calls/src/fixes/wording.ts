@@ -67,7 +67,7 @@ function sentenceOfLocks(changes: Alike): string {
 /** A helper may send several reads from one line. */
 function conditionOf({ call = '' }: FixChange): string {
   const [, condition] = / where (.{1,120}?)(?: order by | limit |$)/.exec(call.replace(/::\w+|\w+\./g, '')) ?? [];
-  return condition ? ` (${condition})` : '';
+  return condition ? ` (${condition.replace(/^\(([^()]*)\)$/, '$1')})` : '';
 }
 
 function sentenceOfLevel(changes: Alike): string {

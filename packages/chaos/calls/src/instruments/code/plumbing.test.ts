@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isRelay, spellsSql } from './plumbing.ts';
+import { isRelay, runsHandler, spellsSql } from './plumbing.ts';
 
 test.each([
   ['return super().before_flush(session, context, instances)', true],
@@ -15,4 +15,14 @@ test.each([
   ['session.execute(select(Card).where(text("cents > 0")))', false],
 ])('%s spells SQL: %s', (source, isSql) => {
   expect(spellsSql(source)).toBe(isSql);
+});
+
+test.each([
+  ['return view(*args, project=project, **kwargs)', 'auth.py', true],
+  ['response = self.get_response(request)', 'auth.py', true],
+  ['return handler(user, ...args);', 'auth.js', true],
+  ['super().save(*args, **kwargs)', 'models.py', false],
+  ['card = next(cards)', 'views.py', false],
+])('whether "%s" runs the handler', (text, file, runs) => {
+  expect(runsHandler(text, file)).toBe(runs);
 });

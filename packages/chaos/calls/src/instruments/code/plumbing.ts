@@ -5,6 +5,8 @@ const testNames =
   /(?:^|\/)(?:conftest|(?:run)?tests?|test_\w+|\w+_tests?)\.py$|(?:^|[/._-])(?:test|spec)\.[cm]?[jt]sx?$/;
 
 const wrappers = [/\.(?:apply|call)\(\s*this\b/, /[(,]\s*(?:\.\.\.arg(?:ument)?s|\*args, \*\*kw(?:arg)?s?)\)/];
+/** A decorator that gives the handler more, as in `view(*args, user=user, **kwargs)`. */
+const addsArguments = /[(,]\s*(?:\*args\b|\*\*kw(?:arg)?s?\)|\.\.\.args\b)/;
 const ofMiddleware = [/(?<![.\w])next\(\)/, /\b(?:get_response|call_next)\(request\)|\bapp\(scope, /];
 const ofClasses = [
   // A decorator of a class gives its wrappers the line of that class.
@@ -26,7 +28,7 @@ export const isRelay = (text: string): boolean => matchesAny([...wrappers, ...of
 /** Whether it is the line at which a middleware or a decorator runs the handler. In Python, `next` with an argument is another function. */
 export const runsHandler = (text: string, file: string): boolean =>
   matchesAny(ofMiddleware, text) ||
-  (matchesAny(wrappers, text) && !matchesAny(ofClasses, text)) ||
+  (matchesAny([...wrappers, addsArguments], text) && !matchesAny(ofClasses, text)) ||
   (!file.endsWith('.py') && /(?<![.\w])next\(/.test(text));
 
 /** Whether the function of Python around this line is a coroutine. @param line counts from 1 */
