@@ -61,7 +61,7 @@ function index(lines: Lines, { table, code, library }: FixChange): void {
   const at = lines.findIndex((line) => line.endsWith(` index of ${table}`));
   if (at < 0) return;
   const isItem = /^(models\.|Unique|unique\(|uniques:|indexes:)/.test(code);
-  const statement = library === 'sql' ? sql(code) : library === 'mongodb' ? `await ${code}` : code;
+  const statement = library === 'sql' ? sql(code) : library === 'mongodb-driver' ? `await ${code}` : code;
   lines[at] = indentOf(lines[at]!) + (isItem ? `${code},` : statement);
 }
 

@@ -47,7 +47,7 @@ const examples: Record<DataLibrary, Example> = {
   drizzle: inNode('drizzle.js'),
   knex: inNode('knex.js'),
   mongoose: inNode('mongoose.js', 'mappers', 'mongodb'),
-  mongodb: inNode('mongodb.js', 'mappers', 'mongodb'),
+  'mongodb-driver': inNode('mongodb.js', 'mappers', 'mongodb'),
 };
 
 /** Prisma would otherwise download an engine that its client does not need, look for updates, and report its use. */

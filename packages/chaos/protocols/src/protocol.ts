@@ -19,6 +19,10 @@ export interface Traits {
   readonly carriesMail?: true;
   /** Further sessions can lock its rows, and so stop a statement between two of them. */
   readonly offersRowLocks?: true;
+  /** By default, all plain reads of a transaction see the snapshot of its first one. */
+  readonly keepsSnapshot?: true;
+  /** Only quotes keep the case of a name, and FOR UPDATE OF names the tables of a join that it locks. */
+  readonly isStandardSql?: true;
 }
 
 export interface Login {

@@ -45,14 +45,14 @@ function described(change: PlacedChange, use: Use): FixChange {
     ...(commits.length > 0 && { commits: framesOf(commits) }),
     ...(sender && sender !== line && (kind === 'lock' || kind === 'serializable') && { sentAt: sender.frame }),
     ...(shared.length > 0 && { shared: framesOf(shared) }),
-    ...(term.form === OWN_QUERY && call.protocol === 'mysql' && { hasSnapshot: true }),
+    ...(term.form === OWN_QUERY && traitsOf(call.protocol).keepsSnapshot && { hasSnapshot: true }),
     ...term,
   };
 }
 
 /** A statement that the project writes itself gets its clause in SQL. All else is up to the library that has the connection. */
 function libraryOf({ kind, site, call }: PlacedChange, source: string) {
-  if (traitsOf(call.protocol).storesDocuments) return site.manager === 'mongoose' ? 'mongoose' : 'mongodb';
+  if (traitsOf(call.protocol).storesDocuments) return site.manager === 'mongoose' ? 'mongoose' : 'mongodb-driver';
   const isOfStatement = kind === 'unique-index' || (kind === 'lock' && source !== '');
   return isOfStatement ? site.library : site.manager;
 }
@@ -61,7 +61,7 @@ function useOf(change: PlacedChange, names: Success['names'], stores: Names): Us
   const { call, site, line } = change;
   const table = names?.table ?? stores.spellingOf(mainTableOf(call));
   const columns = names?.columns ?? [];
-  const isPostgres = call.protocol === 'postgres';
+  const { isStandardSql = false } = traitsOf(call.protocol);
   const source = site.isDirect && line === site.lines[0] ? (line?.source ?? '') : '';
   const model = modelOf(table, site.manager, site.texts);
   const properties = columns.flatMap((column) => (model && propertyOf(column, model)) ?? []);
@@ -69,10 +69,10 @@ function useOf(change: PlacedChange, names: Success['names'], stores: Names): Us
   return {
     source,
     table,
-    relation: inSql(table, isPostgres),
-    isPostgres,
+    relation: inSql(table, isStandardSql),
+    isStandardSql,
     // A long shape has lost its end.
-    isJoin: isPostgres && / join |…/.test(outer),
+    isJoin: isStandardSql && / join |…/.test(outer),
     alias: aliasIn(outer, table, change),
     model: model?.name,
     isDecorated: model?.text.startsWith('@') === true,

@@ -13,7 +13,8 @@ export interface Use {
   readonly table: string;
   /** The table in SQL, with the quotes that it needs. */
   readonly relation: string;
-  readonly isPostgres: boolean;
+  /** The server is one like PostgreSQL, and not like MySQL. */
+  readonly isStandardSql: boolean;
   /** The read joins other tables, which PostgreSQL has to leave unlocked. */
   readonly isJoin: boolean;
   /** The name of the table within that read. */
@@ -44,8 +45,8 @@ type Forms = Partial<Record<Term['kind'], Readonly<Record<string, Term['of']>>>>
 const listed = (names: readonly string[], quote = "'"): string => names.map((one) => quote + one + quote).join(', ');
 
 /** Only PostgreSQL minds the case of a name without quotes. */
-export const inSql = (name: string, isPostgres: boolean): string =>
-  isPostgres && /[^a-z\d_]|^(user|order|group)$/.test(name) ? `"${name}"` : name;
+export const inSql = (name: string, isStandardSql: boolean): string =>
+  isStandardSql && /[^a-z\d_]|^(user|order|group)$/.test(name) ? `"${name}"` : name;
 
 /** One line of Python may also read a related row, as `Member.objects.get(…).card` does. A term on its query would lock the member. */
 const namesModel = ({ source, model }: Use): boolean => model === undefined || source.split(/\W/).includes(model);
@@ -59,8 +60,8 @@ const django: Forms = {
   lock: {
     queryset: (use) => isQuerySet(use) && !use.isJoin && 'select_for_update()',
     join: (use) => isQuerySet(use) && 'select_for_update(of=["self"])',
-    [OWN_QUERY]: ({ model, isPostgres }) =>
-      model && `list(${model}.objects.select_for_update(${isPostgres ? 'of=["self"]' : ''}).filter(…))`,
+    [OWN_QUERY]: ({ model, isStandardSql }) =>
+      model && `list(${model}.objects.select_for_update(${isStandardSql ? 'of=["self"]' : ''}).filter(…))`,
   },
   transaction: {
     block: ({ isAsync }) => !isAsync && 'transaction.atomic()',
@@ -178,7 +179,7 @@ const knex: Forms = {
 const keysOf = ({ columns }: Use): string => `{ ${columns.map((one) => `'${one}': 1`).join(', ')} }, { unique: true }`;
 
 const mongoose: Forms = { 'unique-index': { schema: (use) => `schema.index(${keysOf(use)})` } };
-const mongodb: Forms = { 'unique-index': { collection: (use) => `collection.createIndex(${keysOf(use)})` } };
+const mongodbDriver: Forms = { 'unique-index': { collection: (use) => `collection.createIndex(${keysOf(use)})` } };
 
 const sql: Forms = {
   lock: {
@@ -189,8 +190,8 @@ const sql: Forms = {
   transaction: { statements: () => 'BEGIN and COMMIT on one connection' },
   serializable: { 'first statement': () => 'SET TRANSACTION ISOLATION LEVEL SERIALIZABLE' },
   'unique-index': {
-    statement: ({ relation, columns, isPostgres }) =>
-      `ALTER TABLE ${relation} ADD UNIQUE (${columns.map((one) => inSql(one, isPostgres)).join(', ')})`,
+    statement: ({ relation, columns, isStandardSql }) =>
+      `ALTER TABLE ${relation} ADD UNIQUE (${columns.map((one) => inSql(one, isStandardSql)).join(', ')})`,
   },
 };
 
@@ -204,7 +205,7 @@ const formsByLibrary: Readonly<Record<DataLibrary, Forms>> = {
   drizzle,
   knex,
   mongoose,
-  mongodb,
+  'mongodb-driver': mongodbDriver,
   sql,
 };
 

@@ -88,7 +88,7 @@ export class Trial {
       if (change === undefined) return [];
       const { call, request } = change;
       const commit = request.calls.slice(0, request.calls.indexOf(call)).findLast(({ isDurable }) => isDurable);
-      const snapshot = call.protocol === 'mysql' ? firstStatementBeside(request, call) : undefined;
+      const snapshot = traitsOf(call.protocol).keepsSnapshot ? firstStatementBeside(request, call) : undefined;
       return uniq([commit, snapshot, call]).flatMap((point) => (point && !hasRun(held, point) ? { held, point } : []));
     });
   }

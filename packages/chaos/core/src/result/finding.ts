@@ -59,7 +59,7 @@ const dataLibraries = [
   'drizzle',
   'knex',
   'mongoose',
-  'mongodb',
+  'mongodb-driver',
   'sql',
 ] as const;
 

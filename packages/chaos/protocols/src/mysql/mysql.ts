@@ -3,7 +3,7 @@ import { decoder, whileStarting } from './decoder.ts';
 
 export const mysql: Protocol = {
   title: 'MySQL',
-  traits: { hasTransactions: true, effect: 'stores', usuallyCaches: false },
+  traits: { hasTransactions: true, effect: 'stores', usuallyCaches: false, keepsSnapshot: true },
   schemes: { mysql: { jdbc: 'mysql' }, mariadb: { jdbc: 'mariadb' } },
   port: 3_306,
   speaksFirst: 'dependency',

@@ -3,7 +3,7 @@ import { decoder, whileStarting } from './decoder.ts';
 
 export const postgres: Protocol = {
   title: 'PostgreSQL',
-  traits: { hasTransactions: true, effect: 'stores', usuallyCaches: false, offersRowLocks: true },
+  traits: { hasTransactions: true, effect: 'stores', usuallyCaches: false, offersRowLocks: true, isStandardSql: true },
   schemes: { postgres: { jdbc: 'postgresql' }, postgresql: { jdbc: 'postgresql' } },
   port: 5_432,
   speaksFirst: 'caller',
