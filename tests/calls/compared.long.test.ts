@@ -44,7 +44,7 @@ describe('a write that a proxy has seen', withPostgres, () => {
 
     const cases = [
       { fault: 'with its duplicate', outcome: 'held' },
-      { fault: 'burst', outcome: 'held' },
+      { fault: 'with its duplicate on moved rows', outcome: 'skipped' },
     ];
     expect(details).toMatchObject([{ verdict: 'inconclusive', cases, warnings: [{ name: 'whole-traffic' }] }]);
     expect(readFileSync(join(cwd, 'known.yaml'), 'utf8')).not.toContain('whole-traffic');

@@ -53,7 +53,7 @@ async function issue(key) {
   const drawn = IDS === 'counter' && (await pool.query('update sequences set last = last + 1 returning last')).rows[0];
   return inTransaction(async (one) => {
     const { id } = await one(
-      `insert into tickets values (coalesce($1, nextval('tickets_id_seq')), $2) returning id`,
+      `insert into tickets (id, request) values (coalesce($1, nextval('tickets_id_seq')), $2) returning id`,
       drawn.last,
       key,
     );

@@ -112,7 +112,7 @@ def test_deadlock_detach():
 
 @pytest.mark.parametrize("way", ["by-query", "by-code"])
 def test_loop(way):
-    name, books = secrets.randbelow(10**9), [add("books"), add("books")]
+    name, books = secrets.randbelow(10**9), sorted([add("books"), add("books")])
     with transaction() as db:
         db.execute("insert into listings values (%s, 1, %s), (%s, 2, %s)", [name, books[0], name, books[1]])
     post(f"/lists/{name}/{way}")
