@@ -84,8 +84,10 @@ export class CaseRunner {
       log.miss(`${restOf(ranked, place)}${this.#coverage ? ` of ${titleOf(ranked[place]!.subject!)}` : ''}`, why);
     let isInTime = true;
     const failed: Failed[] = [];
+    // A baseline file is about to accept all findings.
+    const triesFixes = !run.baseline?.isUpdated;
     for (const [place, one] of ranked.entries()) {
-      if (this.#source.deadline?.cuts(place >= LEAST_CASES, failed.length > 0)) {
+      if (this.#source.deadline?.cuts(place >= LEAST_CASES, triesFixes && failed.length > 0)) {
         missFrom(place, NO_TIME);
         isInTime = false;
         break;
@@ -113,8 +115,7 @@ export class CaseRunner {
     }
     await this.measured('lines', () => findings.locate());
     const hasTime = this.#source.deadline?.beginFixes() ?? (() => true);
-    // A baseline file is about to accept them all.
-    if (!run.baseline?.isUpdated) await new Fixer(context, findings, this.ledger, hasTime).tryAll(failed);
+    if (triesFixes) await new Fixer(context, findings, this.ledger, hasTime).tryAll(failed);
     return isInTime;
   }
 
