@@ -94,7 +94,7 @@ test.for([
 
   process.kill({ tool: child.pid, runner: pids[0], snapshot: pids[1] }[victim]!, signal);
 
-  await ended;
+  const { said } = await ended;
   await expect.poll(() => pids.filter(isAlive)).toEqual([]);
-  expect(existsSync(file)).toBe(false);
+  expect(existsSync(file), said).toBe(false);
 });

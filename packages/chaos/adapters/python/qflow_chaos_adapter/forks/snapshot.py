@@ -15,7 +15,7 @@ from functools import partial
 from os import _exit, close, fork, getpid, kill, killpg, pipe, read, setpgid, waitpid, write
 
 from .. import hooks
-from ..guard import files, processes
+from ..guard import files, older_files, processes
 from ..guard.journal import Journal
 from ..network import connections
 from ..tool import run, serving, timeouts
@@ -46,7 +46,8 @@ class Snapshot:
         close(self._lifeline)
         _reap(self._pid)
         # The snapshot has done so already, unless it was killed.
-        self._journal.undo()
+        with older_files.untold():
+            self._journal.undo()
         close(self._journal.descriptor)
 
     def _supervise(self) -> None:

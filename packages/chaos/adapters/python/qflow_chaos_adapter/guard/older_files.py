@@ -7,6 +7,8 @@ import builtins
 import io
 import os
 from _thread import _local
+from collections.abc import Iterator
+from contextlib import contextmanager
 from functools import update_wrapper
 from typing import Any
 
@@ -25,8 +27,18 @@ def install() -> None:
     os.supports_dir_fd.add(os.open)
 
 
+@contextmanager
+def untold() -> Iterator[None]:
+    """For the undo of a case, which changes no older file, and has to work when the tool is gone."""
+    _opening.is_untold = True
+    try:
+        yield
+    finally:
+        _opening.is_untold = False
+
+
 def before_change(path: str, how: str) -> None:
-    if run.is_fork:
+    if run.is_fork or getattr(_opening, "is_untold", False):
         return
     if (path, how) not in _told:
         _told.add((path, how))

@@ -37,6 +37,8 @@ export function givesOutKeys({ fact, after, outcomes, calls = [] }: Difference):
     const [next, ...others] = numbers.filter(isNumber);
     const steps = [...(counter?.fields ?? [])].flatMap(([path, values]) => (path.endsWith(STEP) ? values : []));
     if (next === undefined || others.length > 0 || steps.some((step) => step !== '1')) return false;
+    // The key of a new parent is no counter, although its child takes that key.
+    if (counter!.kind === 'added' && counter!.keys?.includes(next)) return false;
     const later = calls.slice(calls.findIndex((call) => isWrittenBy(fact, call)) + 1 || calls.length);
     return lines.some((line) => line.fact.subject !== fact.subject && hasGivenKey(line.fact, next, later));
   });
