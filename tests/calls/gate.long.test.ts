@@ -53,13 +53,12 @@ describe('the gate stays green', withPostgres, () => {
     expect(await gate(bug)).toMatchObject(accepted);
   });
 
-  test('when a known race begins to leave sessions, and with a finding that changes no data', async () => {
-    const { update, gate, known } = application('races', 'incidental', 'undamaged');
+  test('with a finding that changes no data', async () => {
+    const { update, gate, known } = application('races', 'undamaged');
     await update(twin);
     const ended = await gate(bug);
 
     expect(ended).toMatchObject(unchanged);
-    expect(ended.findings).toContainEqual(withDamage({ table: 'sessions', incidental: true }));
     expect(ended.gradesAt('POST /handles')).toEqual(['accepted']);
     for (const { damage } of known().findings) expect(damage.length).toBeGreaterThan(0);
   });
@@ -88,6 +87,13 @@ describe('the gate turns red beside a known finding', withPostgres, () => {
       { consequence: 'data', whyNew: expect.stringContaining('clubs') },
     ]);
     expect(failuresAt('POST /leave')[0]?.whyNew).not.toContain('not tested before');
+  });
+
+  test('when it begins to double the rows of a table that is only named like one of sessions', async () => {
+    const { update, gate } = application('races', 'namedSessions');
+    await update(twin);
+
+    expect(await gate(bug)).toMatchObject({ status: 1, failures: [withDamage({ table: 'sessions' })] });
   });
 
   test('when a half-done write begins to report success', async () => {

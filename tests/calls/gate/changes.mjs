@@ -141,7 +141,7 @@ export const watchers = {
 };
 
 /** A refund can always be made twice. With BUG, each one also leaves a session that no read shows. */
-export const incidental = {
+export const namedSessions = {
   tables: ['refunds (id serial primary key, cents int)', 'sessions (id serial primary key, person text)'],
   routes: {
     'POST /refunds': () =>
