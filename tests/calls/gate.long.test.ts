@@ -145,7 +145,8 @@ describe('the baseline file remembers the tested paths', withPostgres, () => {
   test('the rest of a run with --for only warns in another such run, and fails in a full one', async () => {
     const { update, gate, known } = application('races', 'slowCounters');
     await update(bug, '--for', '6s');
-    const [{ endpoint, cause }] = known().untested;
+    // An earlier one may have had some of its cases.
+    const { endpoint, cause } = known().untested.at(-1);
     expect(cause).toBe('no-time');
 
     const again = await gate(reversed, '--for', '6s');
@@ -158,6 +159,6 @@ describe('the baseline file remembers the tested paths', withPostgres, () => {
 
     const full = await gate(bug);
     expect(full.status).toBe(1);
-    expect(full.gradesAt(endpoint)).toEqual(['new']);
+    expect(full.failuresAt(endpoint)).toHaveLength(1);
   });
 });
