@@ -7,8 +7,8 @@ import { isStatement } from '../instruments/trace/statement.ts';
 import { transactionOf } from './candidate.ts';
 import type { PlacedChange } from './places.ts';
 
-/** In production, these mocks stand for no other service. */
-const LOCAL_MOCKS = /(?:\b|_)(?:time|clock|date|datetime|now|utcnow|today|uuid\d?|random\w*)\b/i;
+/** The clocks and random values of the standard libraries and of Django, by their full names. A project's own `charge_now` is none. */
+const LOCAL_MOCKS = /\b(uuid\.uuid\d|time\.(time|monotonic)|(datetime|timezone|Date)\.(utc)?now|Math\.random)$/;
 
 /**
  * The call to another service that a change would newly hold a lock or a transaction over, as in `the call to stripe`. A slow provider

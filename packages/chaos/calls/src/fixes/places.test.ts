@@ -138,6 +138,13 @@ test('a lock is held until its commit, so it must not precede a charge or a mock
   ).toEqual(['stripe.pay', undefined, undefined, undefined]);
 });
 
+test('a mock of the project counts as an outside call, whatever its name suggests', async () => {
+  const [lock] = await placed([LOCK], { calls: timed(inTransaction) });
+
+  for (const name of ['payments.charge_now', 'the job send_now', 'create in src/date.ts'])
+    expect(outsideCallIn(lock!, mocked(name, 25))).toBe(name);
+});
+
 test('a repair is not carried to a partner that sends its read from a line of its own', async () => {
   const changes = await placed([LOCK], { calls: inTransaction });
   const [{ request }] = changes as [(typeof changes)[number]];
