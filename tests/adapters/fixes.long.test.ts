@@ -103,7 +103,7 @@ describe('beside a getter that a page shares', () => {
     edit('        db.commit()\n', '');
     expect(again(id!)).toMatchObject({ status: 0, said: expect.not.stringMatching(/no case|Inconclusive/i) });
     edit('        db.execute("insert into receipts values (60)")\n', '');
-    expect(again(id!)).toMatchObject({ status: 3, said: expect.stringContaining('no longer makes all its writes') });
+    expect(again(id!)).toMatchObject({ status: 3, said: expect.stringContaining('no longer makes the same writes') });
   });
 
   test('`again` passes for one fixed bug, and lists the other of its path', async () => {

@@ -242,7 +242,14 @@ export {
 } from './result/finding.ts';
 export { type FindingWithEvidence, findingsIn, type Occurrence, selectionOf } from './result/findings.ts';
 export { KnownTraffic } from './result/known-traffic.ts';
-export { argumentsOfRerun, printRerun, type Rerun, type RerunSelection, rerunSchema } from './result/replay.ts';
+export {
+  argumentsOfRerun,
+  printArguments,
+  printRerun,
+  type Rerun,
+  type RerunSelection,
+  rerunSchema,
+} from './result/replay.ts';
 export type { Progress, Reporter } from './result/reporter.ts';
 export * from './result/result.ts';
 export type { Deployments, Lease } from './run/attempts.ts';

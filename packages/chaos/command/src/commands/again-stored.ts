@@ -29,7 +29,11 @@ export interface Known {
   /** The ids of the findings that have failed before the fix, at other lines and without the same fix. */
   readonly otherBugs: readonly string[];
   /** The paths of the finding, each with its endpoint. */
-  readonly paths: readonly { readonly name: string; readonly effect?: string | undefined }[];
+  readonly paths: readonly {
+    readonly name: string;
+    readonly id?: string | undefined;
+    readonly effect?: string | undefined;
+  }[];
 }
 
 export function* resultsIn(directories: readonly string[]): Iterable<ChaosTestResults> {

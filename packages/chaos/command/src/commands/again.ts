@@ -1,13 +1,11 @@
 import { type ChaosTestResults, hasVerdict, Misuse, unitsOf } from '@qflow/core';
 import { detailsOf, findingsOfRun } from '@qflow/report';
 import { exitCodes, type Io } from '@qflow/runner/terminal';
-import { type Known, resultsIn, type Stage, storedFinding } from './again-stored.ts';
+import { type Known, resultsIn, storedFinding } from './again-stored.ts';
 
 export interface AgainFlags {
   readonly in: string;
 }
-
-type Path = Known['paths'][number];
 
 /** Runs another command line, and gives its exit code. */
 type Main = (words: readonly string[], own: Partial<Io>) => Promise<number>;
@@ -81,7 +79,7 @@ async function runPaths(known: Known, io: Io, main: Main, isCaseGone: boolean): 
     return exitCode;
   };
   let isOpen = false;
-  for (const stage of known.ofPaths.map(withAllTests)) {
+  for (const stage of known.ofPaths) {
     io.error(`${stage.line}\n`);
     const { exitCode, ...ran } = await runStage(stage.words, known, {}, main);
     results.push(...ran.results);
@@ -97,40 +95,24 @@ async function runPaths(known: Known, io: Io, main: Main, isCaseGone: boolean): 
       exitCodes.failed,
       `The fix of ${id} does not pass, since these tests now fail:\n  ${broken.join('\n  ')}`,
     );
-  // The failure of another bug hides an untested path.
-  const isTested = ({ name }: Path): boolean => isStillWritten({ name }, results);
-  if (isOpen || (remaining.length > 0 && !known.paths.every(isTested)))
+  // The id of a path is the digest of its writes.
+  const tested = results.flatMap(({ endpoints = [] }) => endpoints.flatMap(unitsOf)).filter(hasVerdict);
+  const lost = known.paths.find((path) => !tested.some((one) => one.name === path.name && one.id === path.id));
+  // A run that another bug has failed does not say whether it was also inconclusive.
+  const isUnproven = remaining.length > 0 && (isCaseGone ? known.paths.length === 0 : lost !== undefined);
+  if (isOpen || isUnproven)
     return end(
       exitCodes.open,
       `These cases gave no verdict, so ${id} may remain. Remove the cause above, or start a full run.`,
     );
-  const lost = known.paths.find((path) => isCaseGone && !isStillWritten(path, results));
-  if (lost !== undefined)
+  if (isCaseGone && lost !== undefined)
     return end(
       exitCodes.open,
-      `The case of ${id} is gone, and ${lost.name} no longer makes all its writes (${lost.effect}). If that is intended, start a full run.`,
+      `The case of ${id} is gone, and ${lost.name} no longer makes the same writes (${lost.effect}). If that is intended, start a full run.`,
     );
   if (remaining.length === 0) return exitCodes.done;
   return end(exitCodes.done, `${id} is fixed. The other bugs of its paths remain, as before: ${remaining.join(', ')}.`);
 }
 
-/** The first `--` begins the command of the tests, so the flag goes before the first `--test`. */
-function withAllTests({ words, line }: Stage): Stage {
-  const place = words.indexOf('--test');
-  const isOwn = place >= 0 && !words.slice(0, place).includes('--');
-  if (!isOwn) return { words, line };
-  return { words: words.toSpliced(place, 0, '--all-tests'), line: line.replace(' --test ', ' --all-tests --test ') };
-}
-
 const failedTestsIn = (results: readonly ChaosTestResults[]): readonly string[] =>
   results.flatMap(detailsOf).flatMap(({ tests }) => [...(tests?.failed ?? []), ...(tests?.othersFailed ?? [])]);
-
-/** `lines` and `carts` of the effect `adds lines; raises carts.total`. A fix may write them in another way. */
-const tablesOf = (effect: string | undefined): readonly string[] =>
-  effect?.split(/[;,] /).map((part) => part.split(' ').at(-1)!.split('.')[0]!) ?? [];
-
-function isStillWritten({ name, effect }: Path, results: readonly ChaosTestResults[]): boolean {
-  const units = results.flatMap(({ endpoints = [] }) => endpoints.flatMap(unitsOf));
-  const writesAll = (present: string | undefined) => tablesOf(effect).every((one) => tablesOf(present).includes(one));
-  return units.some((one) => one.name === name && hasVerdict(one) && writesAll(one.effect));
-}

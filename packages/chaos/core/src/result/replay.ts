@@ -21,6 +21,8 @@ export interface RerunSelection {
   readonly cases?: readonly string[] | undefined;
   readonly endpoints?: readonly string[] | undefined;
   readonly tests?: readonly string[] | undefined;
+  /** The other tests run once too, without cases. */
+  readonly runsAllTests?: boolean;
 }
 
 const inQuotes = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
@@ -29,7 +31,7 @@ const asItIs = (word: string): string => word;
 
 function wordsOf(
   rerun: Rerun,
-  { cases = [], endpoints = [], tests = [] }: RerunSelection,
+  { cases = [], endpoints = [], tests = [], runsAllTests }: RerunSelection,
   ofWord = asItIs,
   ofName = asItIs,
 ) {
@@ -38,6 +40,7 @@ function wordsOf(
     ...[isOfTests ? 'test' : 'run', ...experiments, ...flags].map(ofWord),
     ...cases.slice(0, 1).flatMap((id) => ['--case', ofWord(id)]),
     ...endpoints.flatMap((name) => ['--endpoint', ofName(name)]),
+    ...(runsAllTests && tests.length > 0 ? ['--all-tests'] : []),
     ...tests.flatMap((name) => ['--test', ofName(name)]),
     ...(testCommand.length === 0 ? [] : ['--', ...testCommand.map(ofWord)]),
   ];
@@ -46,9 +49,13 @@ function wordsOf(
 /** The arguments of `qflow-chaos`. */
 export const argumentsOfRerun = (rerun: Rerun, selection: RerunSelection = {}): string[] => wordsOf(rerun, selection);
 
-/** The command line, to be pasted into a POSIX shell. */
+/** Those arguments, to be pasted into a POSIX shell. */
+export const printArguments = (rerun: Rerun, selection: RerunSelection = {}): string =>
+  wordsOf(rerun, selection, inQuotesIfNeeded, inQuotes).join(' ');
+
+/** The whole command line. */
 export const printRerun = (rerun: Rerun, selection: RerunSelection = {}): string =>
-  ['qflow-chaos', ...wordsOf(rerun, selection, inQuotesIfNeeded, inQuotes)].join(' ');
+  `qflow-chaos ${printArguments(rerun, selection)}`;
 
 /** Selects the first case of a finding. */
 export const firstCaseOf = ({ cases, tests }: RerunSelection = {}): RerunSelection => ({ cases, tests });

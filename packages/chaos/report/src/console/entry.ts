@@ -4,7 +4,7 @@ import {
   type FindingWithEvidence,
   failsRun,
   type Level,
-  printRerun,
+  printArguments,
 } from '@qflow/core';
 import picocolors from 'picocolors';
 import { outlineOf, pictureOf } from '../cases/text.ts';
@@ -231,9 +231,7 @@ function adviceLines(group: Group, options: EntryOptions): readonly string[] {
     ...labelled('Why', why, width),
     ...tests.flatMap((test) => labelled('Test', test, width)),
     ...labelled('Id', isShort ? undefined : id, width),
-    repeatLine(
-      isShort ? repeatOf(id, repeat && printRerun(repeat.rerun, repeat.selection).replace(/^\S+ /, '')) : again,
-    ),
+    repeatLine(isShort ? repeatOf(id, repeat && printArguments(repeat.rerun, repeat.selection)) : again),
   ];
 }
 

@@ -64,7 +64,7 @@ const ofBoth = "qflow-chaos test races/tests --endpoint 'POST /a' --endpoint 'PO
 
 test('one command runs the endpoints of the whole group, with all tests that their cases have used', () => {
   expect(commandsOfGroup('a', [resultOf([a, b, other], ['test_partner'])])).toEqual([
-    `${ofBoth} --test 'test_a' --test 'test_partner' --test 'test_b' -- pytest`,
+    `${ofBoth} --all-tests --test 'test_a' --test 'test_partner' --test 'test_b' -- pytest`,
   ]);
 });
 

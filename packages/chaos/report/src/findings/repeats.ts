@@ -83,6 +83,7 @@ function repeatsOf(occurrences: readonly Occurrence[]): readonly Repeat[] {
   const selection = {
     endpoints: uniq(endpoints),
     tests: areKnown ? uniq(tests.flatMap((names) => names!)) : [],
+    runsAllTests: true,
   };
   return rerun ? [{ rerun, selection }] : [];
 }
