@@ -55,10 +55,18 @@ const mayImport = {
     'chaos/checkers',
     'chaos/host',
   ],
-  'qflow/plugin': ['world/ports', 'chaos/core', 'chaos/checkers'],
-  'chaos/suites': ['qflow/plugin', 'chaos/core', 'chaos/checkers'],
+  'qflow/plugin': ['world/ports', 'chaos/core', 'chaos/checkers', 'chaos/suites'],
+  'chaos/suites': ['chaos/core', 'chaos/checkers'],
   'chaos/adapters': [],
-  'chaos/systems': ['chaos/adapters', 'chaos/outside', 'chaos/core', 'chaos/checkers', 'chaos/host', 'chaos/protocols'],
+  'chaos/systems': [
+    'chaos/adapters',
+    'chaos/outside',
+    'chaos/core',
+    'chaos/checkers',
+    'chaos/host',
+    'chaos/protocols',
+    'chaos/suites',
+  ],
   'chaos/calls': [
     'chaos/adapters',
     'chaos/outside',
@@ -94,7 +102,6 @@ const mayImport = {
     'chaos/core',
     'chaos/environments',
     'qflow/target',
-    'chaos/suites',
   ],
 };
 /** Packages without a platform → the libraries that they may use: none of these reads time, randomness or files. */
@@ -107,7 +114,7 @@ const pureLibraries = {
   'chaos/checkers': [],
   'chaos/core': ['zod', 'fastest-levenshtein', 'es-toolkit'],
   'qflow/plugin': ['zod'],
-  'chaos/suites': [],
+  'chaos/suites': ['zod'],
 };
 
 /** Libraries that only the engine's host imports: they never cross a port. */

@@ -1,5 +1,5 @@
 import { type Experiment, suiteOf } from '@qflow/core';
-import { experimentCatalogue, quickSet } from '@qflow/suites';
+import { experimentCatalogue, quickSet } from '@qflow/plugin';
 import { rollingUpgrade } from '@qflow/systems';
 import { writesAndLinks, writesAndNodes } from '../../packages/chaos/systems/src/experiments/acknowledged-writes.ts';
 import { code, page, table } from './markdown.ts';

@@ -121,7 +121,7 @@ const breaches: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'chaos/systems/src/breach.ts': "export * from '@qflow/environments';",
   },
   'border-of-qflow-target': { 'qflow/target/src/breach.ts': "export * from '@qflow/environments';" },
-  'border-of-chaos-suites': { 'chaos/suites/src/breach.ts': "export * from '@qflow/environments';" },
+  'border-of-chaos-suites': { 'chaos/suites/src/breach.ts': "export * from '@qflow/plugin';" },
   'border-of-chaos-report': { 'chaos/report/src/breach.ts': "export * from '@qflow/checkers';" },
   'border-of-chaos-host': { 'chaos/host/src/breach.ts': "export * from '@qflow/environments';" },
   'border-of-chaos-kubernetes': { 'chaos/kubernetes/src/breach.ts': "export * from '@qflow/compose';" },
@@ -148,7 +148,7 @@ const breaches: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'libraries-of-chaos-checkers': { 'chaos/checkers/src/library.ts': "export * from 'zod';" },
   'libraries-of-qflow-plugin': { 'qflow/plugin/src/library.ts': "export type * from 'yaml';" },
   'libraries-of-chaos-core': { 'chaos/core/src/library.ts': "export type * from 'yaml';" },
-  'libraries-of-chaos-suites': { 'chaos/suites/src/library.ts': "export * from 'zod';" },
+  'libraries-of-chaos-suites': { 'chaos/suites/src/library.ts': "export type * from 'yaml';" },
 
   ...floorBreaches,
 

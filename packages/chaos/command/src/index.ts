@@ -3,7 +3,7 @@
 // Running experiments
 
 export { Misuse, memoryPlace, settingsSchema } from '@qflow/core';
-export { experimentCatalogue, quickSet } from '@qflow/suites';
+export { experimentCatalogue, quickSet } from '@qflow/plugin';
 export { type ChaosTestOptions, chaosTest } from './chaos-test.ts';
 export type { ChaosOptions } from './library/options.ts';
 export { ChaosTestRunner, type RunnerResult } from './library/runner.ts';
@@ -72,12 +72,13 @@ export {
   runawaySteps,
   strangers,
 } from '@qflow/plugin';
+export { slowRequests } from '@qflow/suites';
 export { failover, operatorStep } from '@qflow/systems';
 
 // Workloads
 
-export { register, set, spending, transactions, workloads } from '@qflow/core';
-export { blocks, broadcast, documents, everything, flows, locks, mixed } from '@qflow/plugin';
+export { blocks, broadcast, documents, register, set, spending, transactions, workloads } from '@qflow/core';
+export { everything, flows, locks, mixed } from '@qflow/plugin';
 
 // Checks
 

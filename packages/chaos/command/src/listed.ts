@@ -1,4 +1,4 @@
-import { experimentCatalogue } from '@qflow/suites';
+import { experimentCatalogue } from '@qflow/plugin';
 import { withStorageSuite } from '@qflow/systems';
 
 /** What `list` prints. The published package holds it as plain data, and loads no experiment for it. */

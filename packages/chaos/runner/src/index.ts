@@ -23,6 +23,7 @@ export { suitesPlugin } from './plugins/suites.ts';
 export { validPlugin } from './plugins/validate.ts';
 export { type Program, thisProgram } from './request/build.ts';
 export { chosenTarget, defaultTarget, registeredTarget } from './request/chosen-target.ts';
+export { defaultEnvironmentOf } from './request/default-environment.ts';
 export { scopeOf, withWrittenExperiments } from './request/experiment-files.ts';
 export { requestFor } from './request/first-look.ts';
 export { fitting } from './request/fitting.ts';

@@ -1,32 +1,21 @@
 import type { Experiment } from '@qflow/core';
-import { equivocation } from './byzantine/equivocation.ts';
-import { byzantine } from './byzantine/index.ts';
+import { doubleSpending } from './byzantine/double-spending.ts';
 import { distributed } from './distributed/index.ts';
-import { transactionsExperiment } from './distributed/transactions.ts';
 import { network } from './network/index.ts';
-import { splitBrain } from './network/split-brain.ts';
 import { nodes } from './nodes/index.ts';
-import { multipleFailures } from './nodes/multiple-failures.ts';
 import { resources } from './resources/index.ts';
-import { storageExhaustion } from './resources/storage-exhaustion.ts';
 
-export { anythingAtOnce } from './worlds/everything.ts';
-
-/** Every experiment that ships, suite by suite. */
-export const experimentCatalogue: readonly Experiment[] = [
+/** The experiments that need only operations and faults which any system can offer, suite by suite. */
+export const commonExperiments: readonly Experiment[] = [
   ...nodes,
   ...network,
   ...resources,
   ...distributed,
-  ...byzantine,
+  doubleSpending,
 ];
 
-/** Of every suite one, which a first run takes: about a minute in all on real processes. */
-export const quickSet: readonly Experiment[] = [
-  multipleFailures,
-  splitBrain,
-  storageExhaustion,
-  transactionsExperiment,
-  equivocation,
-];
 export * from './checks/index.ts';
+export * as loads from './loads.ts';
+export { registerSafety } from './register-safety.ts';
+export { requestsHeld, slowRequests, slowRequestsExtension, slowRequestsSchema } from './slow-requests.ts';
+export { briefPause, type Faults, failovers } from './timelines.ts';

@@ -4,6 +4,14 @@ export { DISK_FULL, FORGED } from './checks/codes.ts';
 export * from './checks/index.ts';
 export type { BlockDisks } from './controls/controls.ts';
 export { qflowControl } from './controls/controls.ts';
+export {
+  experimentCatalogue,
+  protocolExperiments,
+  quickSet,
+  withoutAdditions,
+  withQflowsAdditions,
+} from './experiments/catalogue.ts';
+export { anythingAtOnce } from './experiments/everything.ts';
 export { qflowExtension } from './extension.ts';
 export { busySteps } from './faults/busy-steps.ts';
 export { damageBlocks } from './faults/damage-blocks.ts';
@@ -18,10 +26,7 @@ export { runawaySteps } from './faults/runaway-steps.ts';
 export { strangers } from './faults/strangers.ts';
 export { markCatalogue } from './marks/catalogue.ts';
 export { faultCatalogue, faultFrom, qflowParts, qflowRegistry } from './parts.ts';
-export { blocks } from './workloads/blocks.ts';
-export { broadcast } from './workloads/broadcast.ts';
 export type { ContractTest } from './workloads/contracts/contract.ts';
-export { documents } from './workloads/documents.ts';
 export { everything, type Subject } from './workloads/everything.ts';
 export { executionControls, flows } from './workloads/flows.ts';
 export { locks } from './workloads/locks.ts';

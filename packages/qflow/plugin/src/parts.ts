@@ -10,15 +10,12 @@ import { qflowFaults } from './faults/catalogue.ts';
 import { drawLasting } from './generators/permanent-fault.ts';
 import { procedures } from './generators/procedures.ts';
 import { badLinks, garbling, ofAll, ofOne } from './generators/swarm.ts';
-import { blocks } from './workloads/blocks.ts';
-import { broadcast } from './workloads/broadcast.ts';
-import { documents } from './workloads/documents.ts';
 import { everything } from './workloads/everything.ts';
 import { flows } from './workloads/flows.ts';
 import { locks } from './workloads/locks.ts';
 import { mixed } from './workloads/mixed.ts';
 
-export const qflowWorkloads = { blocks, broadcast, documents, everything, flows, locks, mixed } as const;
+export const qflowWorkloads = { everything, flows, locks, mixed } as const;
 
 /** Qflow's plugin without its target, which needs a platform. */
 export const qflowParts: Plugin = {

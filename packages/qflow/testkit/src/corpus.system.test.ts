@@ -1,7 +1,6 @@
 import { configured, worldsOfCorpus } from '@qflow/core';
 import { simulation } from '@qflow/environments';
-import { qflowRegistry as registry } from '@qflow/plugin';
-import { anythingAtOnce } from '@qflow/suites';
+import { anythingAtOnce, qflowRegistry as registry } from '@qflow/plugin';
 import { qflow } from '@qflow/targets';
 import { expect, test } from 'vitest';
 import { runOnce } from './detection/run.ts';

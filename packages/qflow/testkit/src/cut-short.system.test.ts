@@ -1,6 +1,6 @@
 import { isPhase } from '@qflow/checkers';
 import { simulation } from '@qflow/environments';
-import { anythingAtOnce } from '@qflow/suites';
+import { anythingAtOnce } from '@qflow/plugin';
 import { qflow } from '@qflow/targets';
 import { expect, test } from 'vitest';
 import { experimentNamed } from './detection/experiment-named.ts';

@@ -1,7 +1,6 @@
 import { ChaosTestRunner, configured, draw, type Experiment, type RunConfiguration, settingsSchema } from '@qflow/core';
 import { createRandom, simulation } from '@qflow/environments';
-import { qflowRegistry as registry } from '@qflow/plugin';
-import { experimentCatalogue } from '@qflow/suites';
+import { experimentCatalogue, qflowRegistry as registry } from '@qflow/plugin';
 import { qflow } from '@qflow/targets';
 import { expect, test } from 'vitest';
 

@@ -1,7 +1,7 @@
 import type { Target } from '@qflow/core';
 import { simulation } from '@qflow/environments';
+import { anythingAtOnce } from '@qflow/plugin';
 import type { Ports } from '@qflow/ports';
-import { anythingAtOnce } from '@qflow/suites';
 import { qflow } from '@qflow/targets';
 import { expect, test } from 'vitest';
 import { runOnce } from './detection/run.ts';

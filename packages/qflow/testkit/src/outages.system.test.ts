@@ -1,6 +1,6 @@
 import { experiment, type Target } from '@qflow/core';
 import { simulation } from '@qflow/environments';
-import { anythingAtOnce } from '@qflow/suites';
+import { anythingAtOnce } from '@qflow/plugin';
 import { qflow } from '@qflow/targets';
 import { expect, test } from 'vitest';
 import { seedCount } from '../../../../tests/support/seeds.ts';

@@ -1,7 +1,6 @@
 import { configured, draw, type Experiment, misfit, settingsSchema } from '@qflow/core';
 import { createRandom, simulation } from '@qflow/environments';
-import { qflowRegistry as registry } from '@qflow/plugin';
-import { experimentCatalogue } from '@qflow/suites';
+import { experimentCatalogue, qflowRegistry as registry } from '@qflow/plugin';
 import { qflow } from '@qflow/targets';
 
 /** Whether a simulated world can do the harm that an experiment needs. */

@@ -1,8 +1,7 @@
 import { type HistoryEvent, isFaultEvent, isNodeEvent, isOperation } from '@qflow/checkers';
 import { configured, crash, type Experiment, experiment, plainConfiguration, rareEvent, when } from '@qflow/core';
 import { simulation } from '@qflow/environments';
-import { qflowRegistry as registry } from '@qflow/plugin';
-import { anythingAtOnce } from '@qflow/suites';
+import { anythingAtOnce, qflowRegistry as registry } from '@qflow/plugin';
 import { qflow } from '@qflow/targets';
 import { expect, test } from 'vitest';
 import { seedCount } from '../../../../tests/support/seeds.ts';

@@ -1,7 +1,9 @@
 import { type Experiment, fit, Obstacle } from '@qflow/core';
+import { protocolExperiments } from '@qflow/plugin';
 import {
   type Catalogues,
   chosenTarget,
+  defaultEnvironmentOf,
   openConfiguration,
   readConfiguration,
   withPlugins,
@@ -25,13 +27,21 @@ export async function experimentsFor(flags: ListFlags, io: Io, known: Catalogues
     open,
   );
   if ((flags.config ?? flags.target) === undefined) return experiments;
-  const environment = catalogues.registry.environment(target.environment ?? file.environment ?? 'processes');
+  const { registry } = catalogues;
+  const environment = registry.environment(
+    target.environment ?? file.environment ?? (await defaultEnvironmentOf(target, registry)),
+  );
 
   const markOf = (experiment: Experiment): readonly [rank: number, mark: string] => {
     const found = fit(experiment, { environment, target });
-    if (found instanceof Obstacle && found.kind !== 'environment') return [3, 'does not fit this target'];
+    if (found instanceof Obstacle && found.kind !== 'environment') {
+      const isOfQflow = protocolExperiments.some(({ name }) => name === experiment.name);
+      if (isOfQflow) return [5, "needs Qflow's protocol"];
+      const isCurable = found.key !== undefined && experiment.inapplicable === undefined;
+      return isCurable ? [2, `add "${found.key}"`] : [4, 'does not fit this target'];
+    }
     if (experiment.inapplicable !== undefined)
-      return [2, `needs ${experiment.about === 'peers' ? '' : 'a '}${experiment.about}`];
+      return [3, `needs ${experiment.about === 'peers' ? '' : 'a '}${experiment.about}`];
     return found instanceof Obstacle ? [1, `not with --env ${environment.name}`] : [0, ''];
   };
   return experiments

@@ -9,6 +9,7 @@ import {
   type System,
   type Target,
 } from '@qflow/core';
+import { withoutAdditions } from '@qflow/plugin';
 import {
   acceptRules,
   baselineOf,
@@ -43,7 +44,9 @@ export function resolved(options: ChaosOptions): Resolved {
     builtIn.registry.with(...plugins.map(pluginOf)),
     pluginOf({
       name: CALLER,
-      experiments: [...(catalogue ?? []), ...experiments.filter((one) => typeof one !== 'string')],
+      experiments: [...(catalogue ?? []), ...experiments.filter((one) => typeof one !== 'string')].map(
+        withoutAdditions,
+      ),
       environments: typeof environment !== 'object' ? {} : { [environment.name]: () => environment },
     }),
   );
@@ -83,7 +86,7 @@ const nameOf = (part: string | { readonly name: string }): string => (typeof par
 const isSystem = (target: string | Target | System): target is System =>
   typeof target === 'object' && 'target' in target;
 
-/** The suites are written for the default target, and are fitted to any other. */
+/** Any target but the default one counts as a system of the user's own. */
 const asRegistered = (target: Target | System): Target | System =>
   isSystem(target) || target.name === defaultTarget ? target : { target };
 

@@ -1,4 +1,13 @@
-import type { Level } from '@qflow/checkers';
+import { LEVELS, type Level } from '@qflow/checkers';
+
+export const DEFAULT_ISOLATION = 'serializable';
+
+/** Whether a level rules out lost updates and read skew. */
+export const hasSnapshots = (level: Level = DEFAULT_ISOLATION): boolean =>
+  LEVELS.indexOf(level) >= LEVELS.indexOf('snapshot-isolation');
+
+/** The guarantees of a broadcast, the weakest first (Cachin, Guerraoui and Rodrigues, "Reliable and Secure Distributed Programming"). */
+export const broadcastLevels = ['best-effort', 'reliable', 'fifo', 'causal'] as const;
 
 /** The guarantees that a user states for a system. An absent field leaves the experiment's own default in place. */
 export interface Promises {
@@ -12,6 +21,10 @@ export interface Promises {
   readonly ordered?: boolean | undefined;
   /** The resource behind its locks refuses old fencing tokens. */
   readonly fencing?: boolean | undefined;
+  /** The guarantee for published events. */
+  readonly broadcast?: (typeof broadcastLevels)[number] | undefined;
+  /** Each event carries a Lamport or vector clock that is later than those of its causes. */
+  readonly logicalClocks?: boolean | undefined;
   /** Longest time without service after the leader is lost. */
   readonly failoverMs?: number | undefined;
   /** Longest time from the end of a fault until the system serves steadily and has converged. */
@@ -34,6 +47,8 @@ export interface Terms {
   readonly restartDelayMs?: number | undefined;
   /** Timeout of one request. */
   readonly timeoutMs?: number | undefined;
+  /** Texts in the nodes' logs that mark the steps of their consensus, and of a node that catches up. */
+  readonly logLines?: Partial<Readonly<Record<'consensus' | 'catchUp', readonly string[] | undefined>>> | undefined;
   /** Requests a second, of all clients together. */
   readonly ratePerSecond?: number | undefined;
   /** The share of a workload's default rate that the system has proved to keep up with. A stated rate ignores it. */

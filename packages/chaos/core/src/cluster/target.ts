@@ -43,6 +43,10 @@ export interface Target extends Terms {
   readonly operatorSteps?: readonly ({ readonly kind: string } & Readonly<Record<string, Json>>)[];
   /** Its nodes dial each other at addresses of their own, whatever `linkAddress` says: past every proxy. */
   readonly dialsDirectly?: true;
+  /** Its nodes replicate among each other, so the links between them are worth testing. */
+  readonly hasPeers?: true;
+  /** By the name of a workload or a capability: the key of its description that adds it. */
+  readonly keys?: Readonly<Record<string, string>>;
   /** Kinds of events that its nodes write, such as `vote`: what checks can read of them. Absent: nobody knows beforehand. */
   readonly reports?: readonly string[];
   /** What messages between its nodes begin with, where the first byte tells their kinds apart. Absent: nobody knows. */
@@ -61,6 +65,9 @@ export interface Target extends Terms {
 
   /** Capabilities, controls, hooks and coverage points that only this system has. */
   readonly extension?: Extension;
+
+  /** A built-in experiment with the faults and checks that this target adds to it. Any other experiment is returned as it is. */
+  extend?<Experiment extends object>(experiment: Experiment): Experiment;
 
   /** Makes the keys and configurations of a new cluster. */
   prepare(request: PrepareRequest): Promise<PreparedTarget>;
@@ -257,6 +264,10 @@ export interface CommandSpecification {
   readonly startsWithinMs?: number;
   /** `terminate` sends this to the main process alone, as a container engine does. Absent: SIGTERM to every process. */
   readonly stopSignal?: `SIG${'TERM' | 'INT' | 'QUIT' | 'HUP' | 'USR1' | 'USR2' | 'WINCH'}`;
+  /** Runs before each start of the process, and before its arguments are read. */
+  readonly beforeStart?: () => Promise<void>;
+  /** Called when a fault has emptied the data directory. */
+  readonly afterWipe?: () => void;
   /** Runs after each exit of the process, for a part that outlives it, such as a container. The node has ended only then. */
   readonly afterExit?: () => Promise<void>;
   /** Where it reads what to do to itself, whenever that changes and before its first event: a `HarmFile`. Absent: nowhere. */

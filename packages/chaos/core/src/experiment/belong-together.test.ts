@@ -1,4 +1,4 @@
-import { experimentCatalogue } from '@qflow/suites';
+import { experimentCatalogue } from '@qflow/plugin';
 import { expect, test } from 'vitest';
 import { littleMemory } from '../faults/little-memory.ts';
 import { belongTogether } from './belong-together.ts';

@@ -9,6 +9,7 @@ const LEAST_REQUESTS_PER_REGISTER = 8;
 /** The experiment for a system that allows stale reads: it must lose nothing, invent nothing, and converge. */
 export function asEventual(experiment: Experiment, windowMs: number): Experiment {
   const { checks, workload, baselineMs, leftOut = [] } = experiment;
+  if (workload.converges === true) return experiment;
   // An application's workload polls for its own items.
   if (workload.settle !== undefined)
     return workload.burst === undefined ? experiment : { ...experiment, workload: readAtDeadline(workload) };

@@ -2,6 +2,7 @@ import type { Checker } from '@qflow/checkers';
 import * as z from 'zod';
 import type { Conditions } from '../cluster/conditions.ts';
 import type { Terms } from '../cluster/promises.ts';
+import type { Target } from '../cluster/target.ts';
 import type { Workload } from '../workloads/workload.ts';
 import type { Cases } from './cases.ts';
 import type { RunConfiguration } from './configuration.ts';
@@ -23,6 +24,12 @@ export const leftOutSchema = z.strictObject({
 
 export type LeftOut = Readonly<z.infer<typeof leftOutSchema>>;
 
+/** The facts about a target that an experiment may fit itself to. */
+export interface Subject extends Terms, Pick<Target, 'name' | 'workloads'> {
+  readonly nodes: number;
+  readonly tolerance: number;
+}
+
 /** A question put to a distributed system, and what must hold for the answer to be yes. Data and values, no control flow. */
 export interface Experiment {
   /** `suite/experiment`. */
@@ -35,6 +42,10 @@ export interface Experiment {
   readonly onlyByFullName?: true;
   /** Why the target's promises leave its question open. It is not runnable then. */
   readonly notPromised?: string;
+  /** With `notPromised`: the key of a description that makes it runnable. */
+  readonly missingKey?: string;
+  /** The parts that depend on the target's size, rate, operations or promises. They replace those that are written. */
+  fittedTo?(subject: Subject): Partial<Experiment>;
   /** The subject of its question. On a target without that it runs only by its full name, and the question stays open. */
   readonly about?: 'leader' | 'quorum' | 'peers';
   /** Set by the run: why the question does not apply to the target. */

@@ -34,7 +34,7 @@ export function fitted(experiment: Experiment, place: Place): Experiment | strin
   return found instanceof Obstacle ? found.reason : found;
 }
 
-const ofTarget = (reason: string): Obstacle => new Obstacle('target', reason);
+const { ofTarget } = Obstacle;
 
 /** As `fitted`, with the obstacle as data. */
 export function fit(experiment: Experiment, place: Place): Experiment | Obstacle {
@@ -43,9 +43,10 @@ export function fit(experiment: Experiment, place: Place): Experiment | Obstacle
   if (!target.workloads.includes(workload.name)) {
     return ofTarget(
       `The workload "${workload.name}" is not one that target "${target.name}" serves (it serves ${target.workloads.join(', ')}).`,
+      target.keys?.[workload.name],
     );
   }
-  if (experiment.notPromised !== undefined) return ofTarget(experiment.notPromised);
+  if (experiment.notPromised !== undefined) return ofTarget(experiment.notPromised, experiment.missingKey);
   const timed = withMoments(withFallbacks(experiment, target), place);
   const harmed = timed instanceof Obstacle ? timed : withSize(timed, place);
   const safe = harmed instanceof Obstacle ? harmed : withinSafety(harmed);

@@ -7,11 +7,20 @@ export class Obstacle {
   readonly reason: string;
   /** The environments in which it would run. */
   readonly elsewhere: readonly string[];
+  /** The key of the target's description that removes the obstacle. */
+  key: string | undefined;
 
   constructor(kind: Obstacle['kind'], reason: string, elsewhere: readonly string[] = []) {
     this.kind = kind;
     this.reason = reason;
     this.elsewhere = elsewhere;
+  }
+
+  /** The target lacks something. Where a key of its description adds that, the reason names the key. */
+  static ofTarget(reason: string, key?: string): Obstacle {
+    const obstacle = new Obstacle('target', key === undefined ? reason : `${reason} Add "${key}" to its description.`);
+    obstacle.key = key;
+    return obstacle;
   }
 
   /** Null for a reason that is null. */

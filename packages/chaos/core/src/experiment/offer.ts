@@ -21,7 +21,7 @@ export interface Place {
     Partial<
       Pick<
         Target,
-        'offers' | 'attached' | 'size' | 'services' | 'tolerance' | 'dialsDirectly' | 'extension' | 'reports'
+        'offers' | 'attached' | 'size' | 'services' | 'tolerance' | 'dialsDirectly' | 'extension' | 'reports' | 'keys'
       >
     >;
   readonly settings?: Pick<ChaosTestConfig, 'duration' | 'blastRadius'>;
@@ -79,6 +79,8 @@ export function whyNotOffered(experiment: Pick<Experiment, 'timeline' | 'cases'>
   const needs = needsOf(experiment);
   const withheld = needsOf({ timeline: experiment.timeline }).find((need) => target.offers?.includes(need) === false);
   if (withheld !== undefined) {
+    const key = target.keys?.[withheld];
+    if (key !== undefined) return Obstacle.ofTarget(`The timeline needs ${withheld} of target "${target.name}".`, key);
     return new Obstacle(
       'target',
       `The timeline needs ${withheld}, which cannot be done to nodes of target "${target.name}" so that it can be undone.`,

@@ -8,6 +8,8 @@ export interface LogTrigger {
   readonly withinMs: number;
   /** Without the line, the fault comes after `withinMs`. Otherwise the run is inconclusive. */
   readonly injectsAnyway?: boolean;
+  /** The writer of the line has to be the victim, so the lines of a node under another fault do not count. */
+  readonly isOfVictim?: true;
 }
 
 /** One entry of the timeline. Times count from the start of the harm window. */

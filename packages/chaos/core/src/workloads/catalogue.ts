@@ -1,4 +1,7 @@
+import { blocks } from './blocks.ts';
+import { broadcast } from './broadcast.ts';
 import { increments, uniqueIds } from './counters.ts';
+import { documents } from './documents.ts';
 import { listAppend, longFork, rwRegister, transfers } from './isolation.ts';
 import { leases } from './leases.ts';
 import { messageLog, messageQueue } from './messages.ts';
@@ -22,4 +25,7 @@ export const workloads = {
   'message-log': messageLog,
   increments,
   'unique-ids': uniqueIds,
+  broadcast,
+  documents,
+  blocks,
 } as const;

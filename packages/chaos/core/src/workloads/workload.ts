@@ -49,6 +49,8 @@ export interface Workload {
    * well as the others all the same.
    */
   readonly decidesNothing?: boolean;
+  /** A node answers from its own copy, which may lag. So the final reads wait until the copies have converged. */
+  readonly converges?: boolean;
   /** The operations of one run, asked for in the order of `sequence`; written values are unique in a run. */
   begin(random: Random): (sequence: number) => Due;
   /** The read that shows what an operation would overwrite unseen; null where there is no need for one. */

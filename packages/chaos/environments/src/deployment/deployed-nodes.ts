@@ -1,4 +1,4 @@
-import type { ClusterNode, LogLine, Observation, PreparedTarget } from '@qflow/core';
+import { type ClusterNode, type LogLine, NodeDidNotStart, type Observation, type PreparedTarget } from '@qflow/core';
 import { hostClock } from '@qflow/host';
 import { onItsVolume } from '../disks/node-on-volume.ts';
 import { type ExtensionSlot, extensionSlot } from '../extension-slot.ts';
@@ -60,7 +60,7 @@ export function deployedNodes(infrastructure: Infrastructure): DeployedNodes {
         await told.forget(nodes[index]!);
       },
     });
-    return onItsVolume(withPolicy(made, isolation.policyOf(slot.specification.egress)), history);
+    return withPreparation(onItsVolume(withPolicy(made, isolation.policyOf(slot.specification.egress)), history));
   });
   const told = selfHarm(nodes, prepared);
 
@@ -103,6 +103,20 @@ export function deployedNodes(infrastructure: Infrastructure): DeployedNodes {
       );
     },
   };
+}
+
+/** The target prepares a start before a FUSE volume is mounted, since the node would not see later writes. */
+function withPreparation(node: NodeProcess): NodeProcess {
+  const { beforeStart } = node.specification;
+  if (beforeStart === undefined) return node;
+  async function start(...given: Parameters<NodeProcess['start']>): Promise<void> {
+    if (node.state() === 'gone') {
+      await node.exited();
+      await beforeStart!().catch(({ message }: Error) => Promise.reject(new NodeDidNotStart(node.node, message)));
+    }
+    await node.start(...given);
+  }
+  return { ...node, start };
 }
 
 function withPolicy(node: NodeProcess, policy: EgressPolicy | undefined): NodeProcess {

@@ -72,7 +72,9 @@ export function diskControl(
 
   return {
     async wipe(node) {
-      await idle(node).volume.wipe();
+      const { volume, specification } = idle(node);
+      await volume.wipe();
+      specification.afterWipe?.();
       recordEvent('disks.wipe', node);
     },
 

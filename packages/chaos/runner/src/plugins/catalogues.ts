@@ -1,6 +1,6 @@
 import { corePlugin, type Experiment, type Plugin, Registry } from '@qflow/core';
 import { namespaces, processes, simulation } from '@qflow/environments';
-import { anythingAtOnce, quickSet } from '@qflow/suites';
+import { anythingAtOnce, quickSet } from '@qflow/plugin';
 import { etcd, nats, postgres, promiseChecks, redis, stepFaults } from '@qflow/systems';
 import { qflowPlugin } from '@qflow/targets/qflow';
 import { platformPlugins } from '../platforms/built-in.ts';

@@ -1,4 +1,5 @@
 import type { Plugin } from '@qflow/core';
+import { experimentCatalogue, withoutAdditions } from '@qflow/plugin';
 import * as suites from '@qflow/suites';
 import * as z from 'zod';
 
@@ -12,7 +13,8 @@ const tolerance = z.int().min(0).default(0);
 /** The five built-in suites, and those of their checks that fit any system. */
 export const suitesPlugin: Plugin = {
   name: 'suites',
-  experiments: suites.experimentCatalogue,
+  experiments: experimentCatalogue.map(withoutAdditions),
+  faults: { 'slow-requests': { make: suites.slowRequests, schema: suites.slowRequestsSchema } },
   checks: {
     available: { make: suites.availableFor, schema: z.strictObject({ share, phase: z.string().default('harm') }) },
     'degrades-at-most': {

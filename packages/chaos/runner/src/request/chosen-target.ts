@@ -1,6 +1,7 @@
 import { dirname, resolve } from 'node:path';
 import { withCallSuites } from '@qflow/calls';
-import { type Experiment, Misuse, type Registry, type Target, withNeedsOf } from '@qflow/core';
+import { type Experiment, forTarget, Misuse, type Registry, type Target, withNeedsOf } from '@qflow/core';
+import { withoutAdditions } from '@qflow/plugin';
 import {
   defaultsOf,
   experimentsOf,
@@ -87,18 +88,19 @@ export async function chosenTarget(
   throw new Misuse(said, `there is no target "${said}"${suggestion(said, known) || others}`);
 }
 
-/** A target of a plugin. A bare target runs the experiments as they are written. @throws Misuse */
+/** A target of a plugin. A bare target gets no further experiments for systems of the user's own. @throws Misuse */
 export function registeredTarget(name: string, catalogues: Catalogues): ChosenTarget {
   if (name === defaultTarget) refuseMissingQflow();
   const { registry, quickSet } = catalogues;
   const made = registry.target(name);
   const replayFlags = targetFlags(name);
   if ('target' in made) return { ...own(name, made, replayFlags, catalogues), source: name };
+  const experiments = registry.experiments.all.map((one) => forTarget(made, one));
   return {
     target: made,
     name,
-    experiments: withStorageSuite(registry.experiments.all, made).map((one) => withNeedsOf(made, one)),
-    quickSet,
+    experiments: withStorageSuite(experiments, made).map((one) => withNeedsOf(made, one)),
+    quickSet: quickSet.map((one) => forTarget(made, withoutAdditions(one))),
     replayFlags,
     own: null,
   };

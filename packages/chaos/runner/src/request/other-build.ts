@@ -2,7 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ConnectionLost, Misuse, type Target } from '@qflow/core';
-import { qflowExtension } from '@qflow/plugin';
+import { qflowExtension, withQflowsAdditions } from '@qflow/plugin';
 
 /** Where a build has what it exports: installed, and in a checkout after `npm run build`. */
 const entries = ['dist/library/index.js', 'packages/chaos/command/dist/index.js'];
@@ -34,7 +34,7 @@ export async function otherBuild(entry: string): Promise<Target> {
   if (typeof qflow !== 'function') throw new Misuse('--against', `--against: ${entry} exports no "qflow"`);
   if (Lost !== undefined) takeOursFor(Lost);
   // Both builds get the same faults and hooks.
-  return { ...qflow(), extension: qflowExtension };
+  return { ...qflow(), extension: qflowExtension, extend: withQflowsAdditions };
 }
 
 /**

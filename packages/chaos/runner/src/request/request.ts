@@ -39,6 +39,7 @@ import { suggestion } from '../terminal/nearest.ts';
 import type { RunFlags } from '../terminal/run-flags.ts';
 import { withSelectedCases } from './cases.ts';
 import { type ChosenTarget, chosenTarget } from './chosen-target.ts';
+import { defaultEnvironmentOf } from './default-environment.ts';
 import { withSelectedEndpoints } from './endpoints.ts';
 import { experimentInFile, isExperimentFile, withWrittenExperiments } from './experiment-files.ts';
 import { type Exploration, explorationOf, runsInSimulation } from './exploration.ts';
@@ -60,6 +61,8 @@ export interface RunRequest extends Exploration {
   readonly environment: Environment;
   /** With `--simulation-fallback`: stands in for an environment that gives no verdict on this machine. */
   readonly simulationFallback: Environment | undefined;
+  /** Present where the run has chosen `namespaces` by itself: the same request in `processes`. */
+  onProcesses?(): Promise<RunRequest>;
   /** The other environments, which may offer what this one does not. */
   readonly elsewhere: readonly Environment[];
   readonly target: Target;
@@ -142,7 +145,9 @@ export async function resolveRequest(
   const prefersSimulation = flags.searchFor !== undefined && (await runsInSimulation(target));
   const namedEnvironment =
     flags.env ?? (prefersSimulation ? 'simulation' : undefined) ?? file.environment ?? target.environment;
-  const environment = namedEnvironment ?? 'processes';
+  // A search has planned its faults before the trial could change the environment.
+  const isSearch = (flags.seeds ?? flags.searchFor) !== undefined;
+  const environment = namedEnvironment ?? (isSearch ? 'processes' : await defaultEnvironmentOf(target, registry));
   if (environment !== (target.environment ?? environment)) {
     const where = flags.env === undefined ? '"environment"' : '--env';
     throw new Misuse('--env', `this target runs in "${target.environment}", not in "${environment}"; remove ${where}`);
@@ -169,7 +174,7 @@ export async function resolveRequest(
   /** What a flag or an argument says is not from the file. */
   const told = <Value>(setting: keyof Configuration, isSaidElsewhere: boolean, use: () => Value): Value =>
     fromFile(isSaidElsewhere ? undefined : flags.config, io.workingDirectory, [setting], use);
-  const isGenerated = flags.draw ?? (flags.seeds ?? flags.searchFor) !== undefined;
+  const isGenerated = flags.draw ?? isSearch;
   const hasWorlds = (environment === 'simulation' || isGenerated) && chosenOne.own === null;
   const { worlds = [] } = catalogues;
   const unreal = hasWorlds ? undefined : worlds.find(({ name }) => named.includes(name));
@@ -255,6 +260,10 @@ export async function resolveRequest(
       ...deployer,
       deploy: (wanted) => deployer.deploy({ ...wanted, maskLog: mask.log, dropsData: !keepsData }),
     },
+    ...(namedEnvironment === undefined &&
+      environment === 'namespaces' && {
+        onProcesses: () => resolveRequest(names, { ...flags, env: 'processes', seed: `${seed}` }, io, known, revised),
+      }),
     keepsData,
     elsewhere,
     simulationFallback: simulationFallbackOf(flags, {

@@ -1,6 +1,6 @@
 import { defaultSafetyRules, settingsSchema } from '@qflow/core';
 import { simulation } from '@qflow/environments';
-import { experimentCatalogue } from '@qflow/suites';
+import { experimentCatalogue } from '@qflow/plugin';
 import { fakeTarget } from '@qflow/testkit';
 import { expect, test } from 'vitest';
 import type { RunRequest } from '../request/request.ts';

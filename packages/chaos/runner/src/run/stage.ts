@@ -19,6 +19,7 @@ import { blamedPlace } from '../configuration/blamed-place.ts';
 import { openConfiguration } from '../configuration/document.ts';
 import { describeLeftover, leftoversOf, undoLeftovers } from '../leftovers/leftovers.ts';
 import { platformOf } from '../platforms/built-in.ts';
+import { withQuickGuess } from '../request/quick.ts';
 import { nameOf } from '../request/shard.ts';
 import { compressingPlace } from '../results/compress.ts';
 import { dropQflowData } from '../results/drop-data.ts';
@@ -30,7 +31,7 @@ import { Pool } from '../reuse/pool.ts';
 import { listen } from '../terminal/interruption.ts';
 import { shellWord } from '../terminal/shell-word.ts';
 import { version } from '../terminal/version.ts';
-import type { Admitted } from './admission.ts';
+import { type Admitted, asOwnSystemAllows } from './admission.ts';
 import { auditOf } from './audit.ts';
 import { describeSize } from './configuration-size.ts';
 import { maskedOutputs, maskedPlace, maskLogs } from './masked-outputs.ts';
@@ -77,6 +78,16 @@ type Setting = Pick<Stage, 'pool'> & Pick<ConsoleReporter, 'note' | 'show'>;
 
 /** Sets the stage, performs the work, and releases the system. Resolves with the exit code. @throws Misuse */
 export async function onStage(run: Admitted, work: Work): Promise<number> {
+  const outcome = await inItsEnvironment(run, work);
+  if (typeof outcome === 'number') return outcome;
+  const line = `The system does not work in network namespaces, so the run takes --env processes, where its links cannot fail: ${outcome.message}`;
+  run.io.out(`${line}\n`);
+  const again = { ...run, ...(await asOwnSystemAllows(await withQuickGuess(await run.request.onProcesses!()))) };
+  return onStage(again, work.replan?.(again) ?? work);
+}
+
+/** Resolves with the exit code, or with the failed trial where another environment is to be tried. */
+async function inItsEnvironment(run: Admitted, work: Work): Promise<number | NotAsDescribed> {
   const { request, flags, io, directory } = run;
   const isReal = request.environment.name !== 'simulation';
   const all = isReal ? await leftoversOf(io) : [];
@@ -136,6 +147,8 @@ export async function onStage(run: Admitted, work: Work): Promise<number> {
     });
     return (await reservation.release()) ? code : 5;
   } catch (thrown) {
+    const mayMove = request.onProcesses !== undefined && !interruption.signal.aborted;
+    if (thrown instanceof NotAsDescribed && mayMove) return thrown;
     return exitCodeAfter(thrown, interruption.signal, reservation, run, earlier);
   } finally {
     await pool?.close();

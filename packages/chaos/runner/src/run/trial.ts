@@ -66,7 +66,7 @@ export async function guardedTrial(...given: Parameters<typeof trial>): Promise<
   return found;
 }
 
-type Tried = Pick<RunRequest, 'environment' | 'target' | 'seed' | 'mask'>;
+type Tried = Pick<RunRequest, 'environment' | 'target' | 'seed' | 'mask' | 'onProcesses'>;
 
 export interface TrialOptions {
   readonly runId: string;
@@ -134,6 +134,7 @@ async function trial(
       const found = await examined({ ...cluster, commands, client }, target, experiment.workload, {
         ...options,
         startMs,
+        needsReplication: request.onProcesses !== undefined,
       });
       await options.inspect?.({ ...cluster, commands }, signal);
       if (options.keepsLogs) {
@@ -195,11 +196,17 @@ async function deployed(
   return deploy({ needs }).catch((thrown) => (signal.aborted ? Promise.reject(thrown) : deploy()));
 }
 
+interface Examination extends TrialOptions {
+  readonly startMs: number;
+  /** The environment was a guess, and nodes that do not replicate show that it was wrong. */
+  readonly needsReplication: boolean;
+}
+
 async function examined(
   cluster: Cluster,
   target: Target,
   written: Workload,
-  { signal, ranked, planned, watched, startMs }: TrialOptions & { readonly startMs: number },
+  { signal, ranked, planned, watched, startMs, needsReplication }: Examination,
 ): Promise<Omit<Trial, 'startsMs'>> {
   const { promises, startsWithinMs = 0, timeoutMs = written.timeoutMs } = target;
   const workload = { ...written, timeoutMs };
@@ -225,13 +232,16 @@ async function examined(
   const rate = isMeasured && hasLoad ? await sustainableRate(cluster, workload, signal) : null;
   const after = await carried();
 
+  const apart = rate === null ? await disagreement(preflight, needsReplication) : null;
+  if (apart !== null && needsReplication) throw new NotAsDescribed(apart);
+
   const { restartsWithinMs = 0 } = cluster;
   return {
     nodes: cluster.nodes.length,
     readyAfterMs,
     remark:
       rate === null
-        ? await disagreement(preflight)
+        ? apart
         : `the application responds slowly, so it gets ${rate} requests a second, not ${workload.ratePerSecond}; "rate" overrides that`,
     terms: {
       ...(restartsWithinMs > startTimeoutMs(target) ? { restartsWithinMs } : {}),

@@ -1,6 +1,6 @@
 import { hasRounds, type RunFile, settingsSchema } from '@qflow/core';
+import { experimentCatalogue } from '@qflow/plugin';
 import { configuredFor } from '@qflow/runner';
-import { experimentCatalogue } from '@qflow/suites';
 import { fakeTarget } from '@qflow/testkit';
 import { expect, test } from 'vitest';
 import { orderOf } from './replay-order.ts';

@@ -1,12 +1,23 @@
 // Checks that fit any system: they read operations, fault events and the environment's own measurements.
 export { allOrNothing } from './all-or-nothing.ts';
 export { availableFor } from './available-for.ts';
+export { blocksTrue } from './blocks-true.ts';
+export { clocksFollowCauses } from './clocks-follow-causes.ts';
 export { degradesAtMost } from './degrades-at-most.ts';
+export { deliveredInTime } from './delivered-in-time.ts';
+export { asRead, type Delivery, type DeliveryLog, deliveryLogsOf, unreadNodes } from './deliveries.ts';
+export { documentsMerged } from './documents-merged.ts';
+export { isEmptied, isKilledSince, mayBeGone, onPresentDisks } from './emptied-disks.ts';
+export { fifoOrder } from './fifo-order.ts';
 export { noLeak } from './no-leak.ts';
 export { noTrend } from './no-trend.ts';
 export { nodesSurvive } from './nodes-survive.ts';
 export { nothingPilesUp } from './nothing-piles-up.ts';
+export { linesOf, nodeOf } from './operation-lines.ts';
 export { refusesWithoutQuorum } from './refuses-without-quorum.ts';
+export { replacedForGood } from './replaced-for-good.ts';
+export { servesDocumentsApart } from './serves-documents-apart.ts';
 export { servesThoseConnected } from './serves-those-connected.ts';
 export { servesWithinTolerance } from './serves-within-tolerance.ts';
 export { spentOnce } from './spent-once.ts';
+export { titlesAgree } from './titles-agree.ts';

@@ -1,43 +1,29 @@
 import { completedOperations, recovered } from '@qflow/checkers';
-import { at, crash, experiment, seconds } from '@qflow/core';
-import { blocks, blocksTrue, damageBlocks, lie } from '@qflow/plugin';
-import { registerSafety } from '../register-safety.ts';
+import { at, crash, experiment, seconds, wipe } from '@qflow/core';
+import { content } from '../loads.ts';
 
-const asManyAsMayFail = { nodes: { role: 'any', count: 'tolerance' } } as const;
+const { workload, checks } = content();
 
 export const ipfsStorageReliability = experiment({
   name: 'distributed/ipfs-storage-reliability',
-  question: 'Does content by its identifier outlive disks that lose or swap it, and nodes that die or lie?',
-  expectation:
-    'Each client gets the right bytes, or the error that no holder can be reached. In the end every node gives every block.',
+  question: 'Does content by its hash outlive nodes that die, and disks that are lost?',
+  expectation: 'Each client gets the right bytes, or an error. In the end every node gives every block.',
   about: 'peers',
 
   cluster: { nodes: 7 },
-  beyondTolerance: {
-    nodes: 3,
-    why: 'what clients hear while all three holders of a block are gone is part of the question',
-  },
-  workload: blocks({
-    blocks: 24,
-    blockBytes: 16_384,
-    ratePerSecond: 15,
-    register: { keys: 2, ratePerSecond: 10, timeoutMs: 4_000 },
-  }),
+  beyondTolerance: { nodes: 7, why: 'the content has to outlive the death of all nodes' },
+  workload,
   baselineMs: seconds(2),
-  harmMs: seconds(9.5),
+  harmMs: seconds(9),
   timeline: [
-    at(seconds(0.2), damageBlocks(asManyAsMayFail), { lastsMs: seconds(0.3) }),
-    at(seconds(2.7), lie({ nodes: { role: 'any', count: 1 }, tamper: 0.3 }), { lastsMs: seconds(1.2) }),
-    // Longer than nodes wait for a holder to come back.
-    at(seconds(4.3), crash(asManyAsMayFail), { lastsMs: seconds(2) }),
-    at(seconds(8), crash({ nodes: { role: 'any', count: 3 } }), { lastsMs: seconds(1) }),
+    at(seconds(0.3), crash({ nodes: { role: 'any', count: 'tolerance' } }), { lastsMs: seconds(2) }),
+    at(seconds(4), wipe({ nodes: { role: 'any', count: 1 } }), { lastsMs: seconds(0.5), ifPossible: true }),
+    at(seconds(7), crash({ nodes: 'all' }), { lastsMs: seconds(0.5) }),
   ],
   recovery: { withinMs: seconds(10) },
   checks: [
-    blocksTrue(),
-    ...registerSafety(),
+    ...checks,
     recovered({ withinMs: seconds(5), after: ['healed'] }),
-    completedOperations({ atLeast: 100, phase: 'harm' }),
+    completedOperations({ atLeast: 50, phase: 'harm' }),
   ],
-  answeredBy: ['blocks-true'],
 });

@@ -20,7 +20,6 @@ import {
   terminate,
   wipe,
 } from '@qflow/core';
-import { lie, messageFault } from '@qflow/plugin';
 import { registerSafety } from '../register-safety.ts';
 
 const nodes = { role: 'any', count: 1 } as const;
@@ -42,8 +41,6 @@ const faults = [
   latency({ nodes: 'all', delayMs: 20, jitterMs: 10 }),
   packetLoss({ nodes: 'all', share: 0.1, retransmitMs: 50 }),
   bandwidth({ nodes: 'all', bytesPerSecond: 500_000 }),
-  messageFault({ nodes: 'all', what: 'duplication', share: 0.3 }),
-  lie({ nodes, tamper: 0.2, replay: 0.2 }),
 ];
 
 /** Peers notice these only by a timeout. */
@@ -52,8 +49,7 @@ const silencing = ['pause', 'partition', 'stall-links'];
 export const stateConsistency = experiment({
   name: 'distributed/state-consistency',
   question: 'Do all nodes show the same state, whatever fails and whatever had failed before?',
-  expectation:
-    'Many kinds of fault follow each other in any order. Every read returns the latest write, and nodes at equal heights have equal states.',
+  expectation: 'Many kinds of fault follow each other in any order. Every read returns the latest write.',
   about: 'peers',
 
   cluster: { nodes: 4 },

@@ -1,13 +1,13 @@
-import { causalOrder, completedOperations, deliveredToAll, recovered } from '@qflow/checkers';
-import { at, crash, experiment, seconds } from '@qflow/core';
-import { asRead, broadcast, clocksMatchCauses } from '@qflow/plugin';
+import { completedOperations, recovered } from '@qflow/checkers';
+import { at, broadcast, crash, experiment, seconds } from '@qflow/core';
+import { clocksFollowCauses } from '../checks/clocks-follow-causes.ts';
 
 const anyNode = { nodes: { role: 'any', count: 1 } } as const;
 
 export const vectorClocks = experiment({
   name: 'distributed/vector-clocks',
   question: 'Do the clocks of events still tell which event came first after nodes were restarted?',
-  expectation: 'Each clock counts exactly what the publisher of its event had seen, and no clock ever goes back.',
+  expectation: 'The clock of each event is later than those of all that its publisher had seen.',
   about: 'peers',
 
   cluster: { nodes: 4 },
@@ -21,10 +21,13 @@ export const vectorClocks = experiment({
   ],
   recovery: { withinMs: seconds(10) },
   checks: [
-    clocksMatchCauses(),
-    asRead(causalOrder(), { alsoLost: true }),
-    asRead(deliveredToAll()),
+    clocksFollowCauses(),
     recovered({ withinMs: seconds(5) }),
     completedOperations({ atLeast: 100, phase: 'harm' }),
   ],
+
+  fittedTo: ({ name, promises }) =>
+    promises?.logicalClocks === true
+      ? {}
+      : { notPromised: `Target "${name}" shows no logical clock of its events.`, missingKey: 'promises.logicalClocks' },
 });

@@ -1,18 +1,15 @@
 import { completedOperations, recovered } from '@qflow/checkers';
 import { at, experiment, partition, register, seconds } from '@qflow/core';
-import { givesUpSilentLeaders } from '@qflow/plugin';
 import { servesWithinTolerance } from '../checks/serves-within-tolerance.ts';
 import { registerSafety } from '../register-safety.ts';
 
-/** How long a leader may be silent before others give it up: what ships. */
-const viewTimeoutMs = 400;
 /** Of seven nodes. */
 const tolerance = 2;
 
 export const asymmetricPartition = experiment({
   name: 'network/asymmetric-partition',
   question: 'Does the cluster go on when a node, even its leader, can only send or only receive?',
-  expectation: 'The other nodes serve again within two seconds, and never make two blocks final at one height.',
+  expectation: 'The other nodes serve again within two seconds, and stay linearizable.',
   about: 'peers',
 
   cluster: { nodes: 7 },
@@ -32,7 +29,6 @@ export const asymmetricPartition = experiment({
   recovery: { withinMs: seconds(10) },
   checks: [
     ...registerSafety(),
-    givesUpSilentLeaders({ fault: 'partition', viewTimeoutMs }),
     servesWithinTolerance({ tolerance, withinMs: seconds(2) }),
     recovered({ withinMs: seconds(5) }),
     completedOperations({ atLeast: 100, phase: 'harm' }),

@@ -1,6 +1,5 @@
 import type { Experiment } from '@qflow/core';
 import { asymmetricPartition } from './asymmetric-partition.ts';
-import { byzantineBehaviour } from './byzantine-behaviour.ts';
 import { congestion } from './congestion.ts';
 import { healingAndReconciliation } from './healing-and-reconciliation.ts';
 import { intermittentConnectivity } from './intermittent-connectivity.ts';
@@ -20,6 +19,5 @@ export const network: readonly Experiment[] = [
   packetLossExperiment,
   congestion,
   multiRegionPartition,
-  byzantineBehaviour,
   healingAndReconciliation,
 ];

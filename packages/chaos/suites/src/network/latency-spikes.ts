@@ -1,6 +1,5 @@
 import { completedOperations, recovered } from '@qflow/checkers';
 import { at, experiment, latency, register, seconds } from '@qflow/core';
-import { timeoutGrows } from '@qflow/plugin';
 import { servesWithinTolerance } from '../checks/serves-within-tolerance.ts';
 import { registerSafety } from '../register-safety.ts';
 
@@ -17,13 +16,12 @@ export const latencySpikes = experiment({
   harmMs: seconds(17),
   timeline: [
     at(seconds(0.5), latency({ nodes: 'all', delayMs: 30, jitterMs: 60 }), { lastsMs: seconds(3) }),
-    // A proposal and the votes for it take longer than the first timeout, which is 400 ms.
+    // A proposal and the votes for it take longer than a short leader timeout.
     at(seconds(5), latency({ nodes: 'all', delayMs: 210, jitterMs: 40 }), { lastsMs: seconds(11) }),
   ],
   recovery: { withinMs: seconds(15) },
   checks: [
     ...registerSafety(),
-    timeoutGrows({ viewTimeoutMs: 400, tolerance: 1 }),
     servesWithinTolerance({ tolerance: 1, withinMs: seconds(8) }),
     recovered({ withinMs: seconds(5), after: ['healed'] }),
     completedOperations({ atLeast: 50, phase: 'harm' }),

@@ -1,5 +1,5 @@
 import { completedOperations, recovered } from '@qflow/checkers';
-import { crash, experiment, register, seconds, when } from '@qflow/core';
+import { at, crash, experiment, register, seconds } from '@qflow/core';
 import { registerSafety } from '../register-safety.ts';
 
 export const leaderFailure = experiment({
@@ -14,19 +14,8 @@ export const leaderFailure = experiment({
   baselineMs: seconds(1),
   harmMs: seconds(5),
   timeline: [
-    // Stopped by itself with half of its peers told, then killed: whoever leads next must cope with the other half.
-    when('proposal-half-sent', crash({ nodes: 'leader' }), {
-      afterMs: seconds(0.5),
-      label: 'first leader',
-      awaitsFailover: true,
-      orAtOnce: true,
-    }),
-    when('proposal-half-sent', crash({ nodes: 'leader' }), {
-      afterMs: seconds(2.5),
-      label: 'next leader',
-      awaitsFailover: true,
-      orAtOnce: true,
-    }),
+    at(seconds(0.5), crash({ nodes: 'leader' }), { label: 'first leader', awaitsFailover: true }),
+    at(seconds(2.5), crash({ nodes: 'leader' }), { label: 'next leader', awaitsFailover: true }),
   ],
   recovery: { withinMs: seconds(10) },
   checks: [

@@ -1,11 +1,8 @@
 import { completedOperations, recovered } from '@qflow/checkers';
 import { at, experiment, register, seconds, slow, slowDisk } from '@qflow/core';
-import { givesUpSilentLeaders, routedAround } from '@qflow/plugin';
 import { degradesAtMost } from '../checks/degrades-at-most.ts';
 import { registerSafety } from '../register-safety.ts';
 
-/** How long a leader may be silent before others give it up: what ships. */
-const viewTimeoutMs = 400;
 /** Each is far longer than a sync of a sound disk. A node stands still in it, and has several to do for every block. */
 const slowSyncs = { syncMs: [20, 100] } as const;
 /** Stalls longer than the timeout for a leader, and short enough that no connection breaks. */
@@ -14,8 +11,7 @@ const stalls = { everyMs: 1_000, stoppedShare: [0.7, 0.9] } as const;
 export const partialFailure = experiment({
   name: 'nodes/partial-failure',
   question: 'Does one slow node slow down all the others?',
-  expectation:
-    'The others skip the slow node as a leader. 99 of 100 operations at the others take at most fifteen times as long.',
+  expectation: '99 of 100 operations at the others take at most fifteen times as long.',
   about: 'peers',
 
   cluster: { nodes: 4, isFixed: true },
@@ -33,8 +29,6 @@ export const partialFailure = experiment({
   recovery: { withinMs: seconds(10) },
   checks: [
     ...registerSafety(),
-    givesUpSilentLeaders({ fault: 'slow', viewTimeoutMs }),
-    routedAround({ fault: 'slow' }),
     degradesAtMost({ factor: 15, baselineAtLeastMs: 80 }),
     recovered({ withinMs: seconds(3) }),
     completedOperations({ atLeast: 50, phase: 'harm' }),

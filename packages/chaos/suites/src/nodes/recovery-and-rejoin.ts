@@ -1,46 +1,32 @@
 import { completedOperations, recovered } from '@qflow/checkers';
-import { at, crash, damageLog, experiment, register, restart, seconds, when } from '@qflow/core';
-import { neverUsesDamage, syncsBySnapshot, votesAgain } from '@qflow/plugin';
+import { at, crash, experiment, register, restart, seconds } from '@qflow/core';
 import { registerSafety } from '../register-safety.ts';
 
-const anyNode = { role: 'any', count: 1 } as const;
-
+/**
+ * Makes the cluster depend on the votes of restarted nodes. Of three nodes, n3 is down while n1 leads and n2 votes for its writes. Then n1 dies
+ * for good, n2 restarts, and n3 returns. The two serve only if both are full members again, and they have the writes only if n2 kept its votes.
+ */
 export const recoveryAndRejoin = experiment({
   name: 'nodes/recovery-and-rejoin',
   question: 'Does a killed node come back as a full member that stands by the votes it has cast?',
-  expectation:
-    'It catches up and votes again within ten seconds, also after its log was damaged. It never uses damaged data.',
-  about: 'peers',
+  expectation: 'Restarted nodes form a quorum without the former leader, and have every write that they voted for.',
+  about: 'quorum',
 
-  cluster: { nodes: 4 },
-  workload: register({ keys: 3, ratePerSecond: 50 }),
+  cluster: { nodes: 7 },
+  beyondTolerance: { nodes: 7, why: 'only restarted nodes may be left to remember the last writes' },
+  workload: register({ keys: 12, ratePerSecond: 50 }),
   baselineMs: seconds(1),
-  harmMs: seconds(7.8),
+  harmMs: seconds(6),
   timeline: [
-    // Long enough for two snapshots on a slow machine, too: then the blocks that it missed are gone.
-    at(seconds(0.5), crash({ nodes: anyNode }), { lastsMs: seconds(3) }),
-    // Back within its own view: one that has forgotten its vote there would cast another.
-    when('proposal-half-sent', restart({ nodes: 'leader' }), {
-      afterMs: seconds(3.8),
-      lastsMs: seconds(0.5),
-      orAtOnce: true,
-    }),
-    when('proposal-half-sent', restart({ nodes: 'leader' }), {
-      afterMs: seconds(4.8),
-      lastsMs: seconds(0.5),
-      orAtOnce: true,
-    }),
-    at(seconds(5.8), damageLog({ nodes: anyNode, how: 'tear' }), { lastsMs: seconds(0.4), ifPossible: true }),
-    at(seconds(6.8), damageLog({ nodes: anyNode, how: 'flip' }), { lastsMs: seconds(0.4), ifPossible: true }),
+    at(seconds(0.3), crash({ nodes: { role: 'follower', count: 'tolerance' } }), { lastsMs: seconds(2.7) }),
+    at(seconds(2.8), crash({ nodes: 'leader' })),
+    at(seconds(3), restart({ nodes: { role: 'any', count: 'tolerance' } }), { lastsMs: 100, awaitsFailover: true }),
   ],
   recovery: { withinMs: seconds(10) },
   checks: [
     ...registerSafety(),
-    votesAgain(),
-    neverUsesDamage(),
-    syncsBySnapshot(),
-    recovered({ withinMs: seconds(3) }),
+    recovered({ withinMs: seconds(3), after: ['healed'] }),
     completedOperations({ atLeast: 50, phase: 'harm' }),
   ],
-  answeredBy: ['linearizable', 'no-lost-writes', 'consistent-votes', 'votes-again'],
+  answeredBy: ['linearizable', 'no-lost-writes'],
 });

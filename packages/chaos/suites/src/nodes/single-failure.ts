@@ -1,41 +1,32 @@
-import { agreement, completedOperations, consistentVotes, exactlyOnce, recovered } from '@qflow/checkers';
-import { crash, experiment, seconds, when } from '@qflow/core';
-import { effectsOnce, flows, flowsComplete, flowsEnd, reassigned } from '@qflow/plugin';
+import { completedOperations, recovered } from '@qflow/checkers';
+import { at, crash, experiment, inTurn, register, seconds } from '@qflow/core';
+import { loadInPlaceOf } from '../loads.ts';
+import { registerSafety } from '../register-safety.ts';
 
-const anyNode = { role: 'any', count: 1 } as const;
-const killed = crash({ nodes: anyNode });
-const lastsMs = seconds(0.4);
+const serves = [recovered({ withinMs: seconds(3) }), completedOperations({ atLeast: 20, phase: 'harm' })];
 
 export const singleFailure = experiment({
   name: 'nodes/single-failure',
-  question: 'Does every flow complete when the node that runs its steps is killed?',
-  expectation:
-    'Another node takes over within three seconds. Every flow completes, and each effect takes place exactly once.',
+  question: 'Does the work go on, and is none of it lost, when any one node is killed?',
+  expectation: 'The other nodes serve within three seconds, and all that was acknowledged is there in the end.',
+  about: 'peers',
 
   cluster: { nodes: 4 },
-  workload: flows({ ratePerSecond: 8 }),
+  workload: register({ keys: 3, ratePerSecond: 50 }),
   baselineMs: seconds(1.5),
   harmMs: seconds(7),
   timeline: [
-    // It has begun a step, and dies with what it knows of it.
-    when('step-started', killed, { afterMs: seconds(0.3), lastsMs }),
-    // It has said what its steps came to, and nobody has heard of it.
-    when('attested', killed, { afterMs: seconds(1.7), lastsMs }),
-    // It has handed in what its committee attests, and the next in line does so again when it is gone.
-    when('leg-sent', killed, { afterMs: seconds(3.1), lastsMs }),
-    when('leg-sent', killed, { afterMs: seconds(4.5), lastsMs }),
-    when('leg-sent', killed, { afterMs: seconds(5.9), lastsMs }),
+    at(seconds(0.3), crash({ nodes: 'leader' }), { lastsMs: seconds(1), awaitsFailover: true }),
+    ...inTurn({ fromMs: seconds(2.5), everyMs: seconds(2.2), times: 2 }, (atMs) =>
+      at(atMs, crash({ nodes: { role: 'follower', count: 1 } }), { lastsMs: seconds(1), awaitsFailover: true }),
+    ),
   ],
   recovery: { withinMs: seconds(10) },
-  checks: [
-    agreement(),
-    consistentVotes(),
-    exactlyOnce(),
-    effectsOnce(),
-    flowsEnd({ share: 0.75, overtakenBy: 15 }),
-    flowsComplete({ withinMs: seconds(5) }),
-    reassigned({ withinMs: seconds(3) }),
-    recovered({ withinMs: seconds(3) }),
-    completedOperations({ atLeast: 20, phase: 'harm' }),
-  ],
+  checks: [...registerSafety(), ...serves],
+  answeredBy: ['linearizable', 'no-lost-writes'],
+
+  fittedTo(target) {
+    const load = loadInPlaceOf('register', target);
+    return load === undefined ? {} : { ...load, checks: [...load.checks, ...serves] };
+  },
 });

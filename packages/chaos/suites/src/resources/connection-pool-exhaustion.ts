@@ -1,6 +1,5 @@
 import { completedOperations, recovered } from '@qflow/checkers';
 import { at, experiment, holdConnections, register, resetLinks, seconds } from '@qflow/core';
-import { peersComeBack } from '@qflow/plugin';
 import { servesThoseConnected } from '../checks/serves-those-connected.ts';
 import { registerSafety } from '../register-safety.ts';
 
@@ -18,7 +17,6 @@ export const connectionPoolExhaustion = experiment({
     at(seconds(2.5), resetLinks({ nodes: { sameAs: 'crowded' } }), {
       lastsMs: seconds(0.2),
       ifPossible: true,
-      judgedBy: ['peers-come-back'],
     }),
   ],
   takes: { memoryMegabytes: 200 },
@@ -26,7 +24,6 @@ export const connectionPoolExhaustion = experiment({
   checks: [
     ...registerSafety(),
     servesThoseConnected({ share: 0.25, under: 'hold-connections' }),
-    peersComeBack({ withinMs: 2_000 }),
     recovered({ withinMs: seconds(3) }),
     completedOperations({ atLeast: 30, phase: 'harm' }),
   ],

@@ -1,6 +1,5 @@
 import { completedOperations, recovered } from '@qflow/checkers';
 import { at, experiment, fewDescriptors, register, seconds } from '@qflow/core';
-import { votesAgain } from '@qflow/plugin';
 import { nodesSurvive } from '../checks/nodes-survive.ts';
 import { servesThoseConnected } from '../checks/serves-those-connected.ts';
 import { registerSafety } from '../register-safety.ts';
@@ -21,7 +20,6 @@ export const descriptorExhaustion = experiment({
     ...registerSafety(),
     nodesSurvive(),
     servesThoseConnected({ share: 0.25 }),
-    votesAgain(),
     recovered({ withinMs: seconds(3) }),
     completedOperations({ atLeast: 50, phase: 'harm' }),
   ],

@@ -1,34 +1,37 @@
 import { completedOperations, recovered } from '@qflow/checkers';
-import { at, experiment, littleMemory, register, seconds, slow } from '@qflow/core';
-import { warnsFirst } from '@qflow/plugin';
+import { at, experiment, register, seconds, slow } from '@qflow/core';
+import { degradesAtMost } from '../checks/degrades-at-most.ts';
 import { nodesSurvive } from '../checks/nodes-survive.ts';
 import { registerSafety } from '../register-safety.ts';
 
-const same = { sameAs: 'degrading' } as const;
+/** The share of its time in which the node stands still, stage by stage. */
+const stages = [0.2, 0.4, 0.6, 0.8];
+const STAGE_MS = seconds(2.5);
 
 export const gradualDegradation = experiment({
   name: 'resources/gradual-degradation',
-  question: 'Does a node that slowly runs out of everything say so before it fails anybody?',
-  expectation:
-    'It reports that it is degraded, and why, before it refuses work. Others take that work, and the node lives.',
+  question: 'Does a node that slowly gets worse drag the others down before it fails?',
+  expectation: 'The node lives, and 99 of 100 operations at the others take at most fifteen times as long.',
+  about: 'peers',
 
   cluster: { nodes: 4 },
-  workload: register({ keys: 3, ratePerSecond: 20, valueBytes: 8_000, timeoutMs: 5_000 }),
-  baselineMs: seconds(1),
-  harmMs: seconds(8),
-  timeline: [
-    at(seconds(0.2), littleMemory({ nodes: { role: 'any', count: 1 }, megabytes: 30 }), { label: 'degrading' }),
-    at(seconds(2.5), slow({ nodes: same, stoppedShare: [0.2, 0.4] }), { lastsMs: seconds(1) }),
-    at(seconds(5), littleMemory({ nodes: same, megabytes: 12 })),
-  ],
-  takes: { memoryMegabytes: 500 },
+  workload: register({ keys: 3, ratePerSecond: 30, valueBytes: 8_000, timeoutMs: 5_000 }),
+  baselineMs: seconds(1.5),
+  harmMs: stages.length * STAGE_MS + 200,
+  timeline: stages.map((share, stage) =>
+    at(
+      200 + stage * STAGE_MS,
+      slow({ nodes: stage === 0 ? 'leader' : { sameAs: 'degrading' }, stoppedShare: [share, share] }),
+      { lastsMs: STAGE_MS, ...(stage === 0 && { label: 'degrading' }) },
+    ),
+  ),
   recovery: { withinMs: seconds(10) },
   checks: [
     ...registerSafety(),
     nodesSurvive(),
-    warnsFirst(),
+    degradesAtMost({ factor: 15, baselineAtLeastMs: 80 }),
     recovered({ withinMs: seconds(3) }),
     completedOperations({ atLeast: 30, phase: 'harm' }),
   ],
-  answeredBy: ['warns-first'],
+  answeredBy: ['degrades-at-most', 'nodes-survive'],
 });

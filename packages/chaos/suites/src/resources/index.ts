@@ -8,7 +8,6 @@ import { memoryExhaustion } from './memory-exhaustion.ts';
 import { recoveryAndCleanup } from './recovery-and-cleanup.ts';
 import { storageExhaustion } from './storage-exhaustion.ts';
 import { threadPoolExhaustion } from './thread-pool-exhaustion.ts';
-import { wasmLimits } from './wasm-limits.ts';
 
 /** What happens when a resource runs out. */
 export const resources: readonly Experiment[] = [
@@ -21,5 +20,4 @@ export const resources: readonly Experiment[] = [
   gradualDegradation,
   recoveryAndCleanup,
   threadPoolExhaustion,
-  wasmLimits,
 ];

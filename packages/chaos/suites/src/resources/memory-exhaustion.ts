@@ -1,6 +1,5 @@
 import { completedOperations, recovered } from '@qflow/checkers';
 import { at, experiment, littleMemory, register, seconds } from '@qflow/core';
-import { shedsInTime } from '@qflow/plugin';
 import { nodesSurvive } from '../checks/nodes-survive.ts';
 import { registerSafety } from '../register-safety.ts';
 
@@ -23,7 +22,6 @@ export const memoryExhaustion = experiment({
   checks: [
     ...registerSafety(),
     nodesSurvive(),
-    shedsInTime(),
     recovered({ withinMs: seconds(3) }),
     completedOperations({ atLeast: 30, phase: 'harm' }),
   ],

@@ -1,28 +1,27 @@
 import { completedOperations, recovered } from '@qflow/checkers';
 import { at, experiment, fullDisk, register, seconds } from '@qflow/core';
-import { silentWhileFull, votesAgain } from '@qflow/plugin';
 import { registerSafety } from '../register-safety.ts';
 
 export const storageExhaustion = experiment({
   name: 'resources/storage-exhaustion',
   question: 'What does a node do when its disk fills up in the middle of a write?',
-  expectation:
-    'It reports the full disk, and neither votes nor answers until there is space. Then it goes on, and nothing is lost.',
+  expectation: 'It acknowledges nothing that it could not store. Once there is space it goes on, and nothing is lost.',
+  about: 'peers',
 
   cluster: { nodes: 7 },
-  workload: register({ keys: 3, ratePerSecond: 40 }),
+  // Large values soon use up the space that a store has reserved.
+  workload: register({ keys: 12, ratePerSecond: 40, valueBytes: 16_000 }),
   baselineMs: seconds(1),
-  harmMs: seconds(5),
+  harmMs: seconds(6),
   timeline: [
-    at(seconds(0.2), fullDisk({ nodes: { role: 'any', count: 1 } }), { lastsMs: seconds(0.5) }),
-    at(seconds(2.4), fullDisk({ nodes: { role: 'any', count: 'tolerance' } }), { lastsMs: seconds(0.8) }),
+    at(seconds(0.2), fullDisk({ nodes: { role: 'follower', count: 1 } }), { lastsMs: seconds(1.5) }),
+    at(seconds(3), fullDisk({ nodes: { role: 'leader', count: 'tolerance' } }), { lastsMs: seconds(1.5) }),
   ],
   recovery: { withinMs: seconds(10) },
   checks: [
     ...registerSafety(),
-    silentWhileFull(),
-    votesAgain(),
-    recovered({ withinMs: seconds(3) }),
+    recovered({ withinMs: seconds(3), after: ['healed'] }),
     completedOperations({ atLeast: 50, phase: 'harm' }),
   ],
+  answeredBy: ['linearizable', 'no-lost-writes'],
 });

@@ -83,6 +83,7 @@ export async function prepareDeployed(
       writeFileSync(eventsFile, '');
       const now = (): StartedNode => start(index, place);
       const { directory: where } = now();
+      let isWiped = false;
       return {
         // Asked for each life of the node: it may be given another build meanwhile.
         get executable() {
@@ -97,6 +98,15 @@ export async function prepareDeployed(
           return now().environment ?? {};
         },
         ...(where === undefined ? {} : { directory: where }),
+        ...(initialize && {
+          afterWipe() {
+            isWiped = true;
+          },
+          async beforeStart() {
+            if (isWiped) await initialize(place);
+            isWiped = false;
+          },
+        }),
         dataDirectory: place.data,
         logFile: join(place.data, 'log'),
         eventsFile,

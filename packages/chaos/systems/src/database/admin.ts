@@ -26,7 +26,7 @@ export class Admin<Connection> {
     return { ...place, primary: place.nodes[this.#primary]! };
   }
 
-  poolAt(endpoint: string, user: 'clients' | 'admin'): Pool<Connection> {
+  poolAt(endpoint: string, user: 'clients' | 'admin' | 'slow'): Pool<Connection> {
     const key = `${user} ${endpoint}`;
     if (!this.#pools.has(key)) {
       const { connect, close } = this.#options;
@@ -36,7 +36,7 @@ export class Admin<Connection> {
         new Pool(
           () => connect({ host: hostname, port: Number(port) }),
           close,
-          this.#traits.isSessionless ? Infinity : undefined,
+          this.#traits.isSessionless || user === 'slow' ? Infinity : undefined,
         ),
       );
     }

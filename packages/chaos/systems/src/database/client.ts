@@ -1,13 +1,6 @@
-import {
-  ABORTED,
-  type Cause,
-  type Client,
-  type ClientRequest,
-  type Outcome,
-  onlyReads,
-  type PlannedOperation,
-} from '@qflow/core';
-import { perform } from '../operations/perform.ts';
+import { ABORTED, type Cause, type Client, type ClientRequest, type Outcome, type PlannedOperation } from '@qflow/core';
+import { contextFor } from '../operations/context.ts';
+import { changesNothing, perform, staysAtNode } from '../operations/perform.ts';
 import type { Naming } from '../system/naming.ts';
 import { Deadline, TimedOut } from './deadline.ts';
 import { type DatabaseOptions, errorKinds } from './options.ts';
@@ -27,14 +20,14 @@ const readsWholeSet = ({ f, key = '' }: PlannedOperation): boolean => f === 'rea
 /** The clients of one cluster. A request goes to a second node only if the first has surely not executed it. */
 export function clientsOf<Connection>(
   { operations, classify, promises }: Driver<Connection>,
-  poolAt: (endpoint: string) => Pool<Connection>,
+  poolAt: (endpoint: string, user: 'clients' | 'slow') => Pool<Connection>,
   { isSessionless, isSticky, begin, hasOnlyRead, causeOf }: Traits<Connection> = {},
 ): (request: Omit<ClientRequest, 'name'>, naming: Naming) => Client {
   /** Tried second: in a fixed order, a paused node could stand between every new client and the leader. */
   let lastServed = 0;
 
   return ({ first, endpoints }, naming) => {
-    const context = { naming, isolation: promises?.isolation };
+    const context = contextFor(naming, first, promises);
     /** A lock may belong to the session, so its connection stays with this client until the next request, the release. */
     let holder:
       | { readonly index: number; readonly pool: Pool<Connection>; readonly lease: Lease<Connection> }
@@ -45,14 +38,15 @@ export function clientsOf<Connection>(
 
     async function send(index: number, operation: PlannedOperation, deadline: Deadline): Promise<Attempt> {
       const endpoint = endpoints()[index];
-      const pool = holder?.pool ?? (endpoint ? poolAt(endpoint) : undefined);
+      const isSlow = operation.f === 'slow';
+      const pool = holder?.pool ?? (endpoint ? poolAt(endpoint, isSlow ? 'slow' : 'clients') : undefined);
       if (pool === undefined) return { type: 'skipped', error: 'it is down', cause: 'refused' };
       const lease = holder?.lease ?? (await pool.acquire(deadline).catch((error) => failureOf(error, causeOf)));
       holder = undefined;
       if ('error' in lease) return { type: 'skipped', ...lease };
       const isLong = readsWholeSet(operation);
       const responseBy = isLong ? new Deadline(Math.max(deadline.leftMs, WHOLE_SET_WITHIN_MS)) : deadline;
-      if (isLong) cancel = () => pool.discard(lease);
+      if (isLong || isSlow) cancel = () => pool.discard(lease);
       begin?.(lease.connection, responseBy.leftMs);
       try {
         // `classify` never sees the timeout, whose outcome is always unknown.
@@ -68,7 +62,7 @@ export function clientsOf<Connection>(
       } catch (error) {
         pool.discard(lease);
         if (!(error instanceof TimedOut)) pool.discardIdle();
-        const isSure = onlyReads(operation) || hasOnlyRead?.(lease.connection);
+        const isSure = changesNothing(operation) || hasOnlyRead?.(lease.connection);
         return { type: isSure ? 'fail' : 'info', ...failureOf(error, causeOf) };
       } finally {
         cancel = undefined;
@@ -80,7 +74,8 @@ export function clientsOf<Connection>(
         const deadline = new Deadline(withinMs);
         const errors: string[] = [];
         let cause: Cause = 'refused';
-        for (const index of new Set([holder?.index ?? preferred, lastServed, ...endpoints().keys()])) {
+        const inTurn = [holder?.index ?? preferred, lastServed, ...endpoints().keys()];
+        for (const index of new Set(staysAtNode(operation, operations) ? [first] : inTurn)) {
           const node = `n${index + 1}`;
           const attempt = await send(index, operation, deadline);
           if (attempt.type === 'ok') lastServed = index;

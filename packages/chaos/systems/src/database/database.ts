@@ -1,7 +1,10 @@
-import { type PreparedTarget, type PrepareRequest, startTimeoutMs, WIPE_ON_REQUEST } from '@qflow/core';
+import { type PreparedTarget, type PrepareRequest, startTimeoutMs } from '@qflow/core';
+import { requestsHeld } from '@qflow/suites';
+import { mapValues } from 'es-toolkit/object';
 import { command } from '../command/command.ts';
 import { offersOf, prepareDeployed, type StartedNode } from '../command/deployed.ts';
-import { workloadsOf } from '../operations/operations.ts';
+import { operationsByWorkload, workloadsOf } from '../operations/operations.ts';
+import { withSlowRequests } from '../operations/slow.ts';
 import type { OwnSystem } from '../system/own-system.ts';
 import { examplePlaces, type NodePlace } from '../system/place.ts';
 import { readBack } from '../system/preflight.ts';
@@ -17,11 +20,19 @@ import type { Traits } from './traits.ts';
 
 const INITIALIZE_WITHIN_MS = 120_000;
 
+/** For `Target.keys`. */
+const keys = {
+  ...mapValues(operationsByWorkload, (name) => `operations.${name}`),
+  [requestsHeld.name]: 'operations.slow',
+  'disks.wipe': 'mayLoseDisk: true',
+};
+
 /** A database or a queue as a target: how to start it, connect to it, and do each operation. @throws TypeError that names the option */
 export function database<Connection>(options: DatabaseOptions<Connection>): OwnSystem {
   const mistake = mistakeIn(options);
   if (mistake !== null) throw new TypeError(mistake);
-  return databaseWith(options, {});
+  const system = databaseWith(options, {});
+  return { ...system, target: { ...system.target, keys } };
 }
 
 /** The same for a preset, which validates its own options. */
@@ -33,6 +44,11 @@ export function databaseWith<Connection>(options: DatabaseOptions<Connection>, t
   const planned = examplePlaces(nodes).map((place) =>
     programOf(start({ ...place, primary: place.nodes[0]! }), 'start'),
   );
+
+  const own = {
+    offers: [...offersOf({ mayLoseDisk: options.mayLoseDisk === true }), ...steps.map(capabilityOf)],
+    ...(steps.length > 0 || beforeFinalReads !== undefined ? { extension: operatorExtension(steps) } : {}),
+  };
 
   return {
     program: { name: planned[0]!.executable },
@@ -47,13 +63,10 @@ export function databaseWith<Connection>(options: DatabaseOptions<Connection>, t
         tolerance: () => tolerance,
         nodes: { start: (index) => planned[index]! },
       }),
-      offers: [
-        // A wiped disk would lack the files of `initialize`.
-        ...offersOf({ mayLoseDisk: false }).filter((offer) => offer !== WIPE_ON_REQUEST || !options.initialize),
-        ...steps.map(capabilityOf),
-      ],
+      ...own,
+      ...(operations.slow && withSlowRequests(own)),
+      ...(nodes > 1 && { hasPeers: true }),
       operatorSteps: steps.map(faultOfStep),
-      ...(steps.length > 0 || beforeFinalReads !== undefined ? { extension: operatorExtension(steps) } : {}),
       preflight: readBack,
       prepare: (request) => prepare(options, traits, request),
     },
@@ -86,7 +99,7 @@ async function prepare<Connection>(
         listensAt: (place) => `${traits.scheme ?? 'tcp'}://${place.address()}`,
       },
       {
-        client: clientsOf(options, (endpoint) => admin.poolAt(endpoint, 'clients'), traits),
+        client: clientsOf(options, (endpoint, user) => admin.poolAt(endpoint, user), traits),
         observe: (endpoint, withinMs, { index }) => admin.observe(endpoint, index, withinMs),
       },
       initializeAt,

@@ -1,5 +1,5 @@
 import { at, corruptFiles, crash, type Experiment, experiment, type Fault, partition, seconds } from '@qflow/core';
-import type { Subject } from '../experiments/loads.ts';
+import type { loads } from '@qflow/suites';
 import { loadFor, WRITTEN_VALUE } from '../experiments/storage/suite.ts';
 import { LEAD, PROMOTE } from './options.ts';
 import { failover, operatorStep } from './steps.ts';
@@ -7,7 +7,7 @@ import { failover, operatorStep } from './steps.ts';
 const follower = { role: 'follower', count: 1 } as const;
 
 /** The experiments that a target's operator steps make possible. */
-export function stepExperiments(steps: readonly string[], nodes: number, target: Subject): Experiment[] {
+export function stepExperiments(steps: readonly string[], nodes: number, target: loads.Promising): Experiment[] {
   const common = {
     ...loadFor(target),
     expectation: 'Every acknowledged write is there in the end.',

@@ -33,7 +33,10 @@ export interface DatabaseOptions<Connection> extends WrittenTerms {
   /** Runs the server and the commands of `initialize` under another user id, where they would run as root. */
   readonly refusesRoot?: boolean;
 
-  /** Fills `node.data`, once for each node, before any node starts. */
+  /** Whether a node may come back with an empty disk. Built-in experiments then wipe nodes. */
+  readonly mayLoseDisk?: boolean;
+
+  /** Fills `node.data`: for each node before any starts, and again after a lost disk. */
   initialize?(node: DatabaseNode, run: (command: ServerCommand) => Promise<void>): unknown;
   /** Called for each start, and for plans: it must have no side effect. */
   start(node: DatabaseNode): ServerCommand;
@@ -75,6 +78,7 @@ const shape = {
   nodes: count(1),
   tolerates: count(0),
   refusesRoot: z.boolean('must be true or false').optional(),
+  mayLoseDisk: z.boolean('must be true or false').optional(),
   initialize: method.optional(),
   start: method,
   connect: method,

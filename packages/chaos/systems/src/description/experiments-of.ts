@@ -1,10 +1,10 @@
-import { type Experiment, register, type Workload, withNeedsOf } from '@qflow/core';
+import { type Experiment, forTarget, register, type Workload, withNeedsOf, workloads } from '@qflow/core';
 import { applicationOf } from '../application/described.ts';
 import { withItems } from '../application/experiment.ts';
 import { startupSuite } from '../application/startup.ts';
 import { appSuite } from '../application/suite.ts';
 import { writesAndLinks, writesAndLoneNodes, writesAndNodes } from '../experiments/acknowledged-writes.ts';
-import { portableExperiments } from '../experiments/portable.ts';
+import { guaranteeExperiments } from '../experiments/guarantees.ts';
 import { withStorageSuite } from '../experiments/storage/suite.ts';
 import type { OwnSystem } from '../system/own-system.ts';
 
@@ -18,7 +18,10 @@ export function experimentsOf(
   }: Pick<OwnSystem, 'target' | 'operations' | 'experiments' | 'checks'>,
   everybodys: readonly Experiment[],
 ): readonly Experiment[] {
-  const builtIn = portableExperiments(target, everybodys);
+  const builtIn = [
+    ...everybodys.map((one) => forTarget(target, one)),
+    ...guaranteeExperiments(target).filter(({ name }) => !everybodys.some((one) => one.name === name)),
+  ];
   const { application, isApplication } = applicationOf(target) ?? {};
   const areIndependent = isApplication === true && application?.requests.leader === undefined;
   const marked = (one: Experiment): Experiment => withNeedsOf(target, one, areIndependent);
@@ -33,7 +36,7 @@ export function experimentsOf(
     const served = {
       ...experiment,
       workload: {
-        ...(operations === undefined ? experiment.workload : within(experiment.workload, operations)),
+        ...(operations === undefined ? experiment.workload : within(experiment.workload, operations, target)),
         // Nobody knows what a node does alone: one that is cut off is asked on, for it may tell old news.
         asksNodesAlone: true,
       },
@@ -70,8 +73,10 @@ function withoutOthers(experiment: Experiment, { size, attached, tolerance }: Ow
 }
 
 /** The same load without operations that nobody serves: their share goes to plain writes. */
-function within(workload: Workload, operations: readonly string[]): Workload {
+function within(workload: Workload, operations: readonly string[], target: OwnSystem['target']): Workload {
   const { name, options = {} } = workload;
+  if ((name === 'documents' || name === 'blocks') && options.register && !target.workloads.includes('register'))
+    return workloads[name]({ ...options, register: null });
   const mix = options.mix as Readonly<Record<'read' | 'write' | 'cas', number>> | undefined;
   if (name !== 'register' || mix === undefined || mix.cas === 0 || operations.includes('cas')) return workload;
   return register({ ...options, mix: { read: mix.read, write: mix.write + mix.cas, cas: 0 } });

@@ -2,11 +2,13 @@ import type { Checker } from '@qflow/checkers';
 import {
   type Client,
   clusterNodesOf,
+  type PlannedOperation,
   type PreparedTarget,
   type PrepareRequest,
   type Service,
   serversOf,
 } from '@qflow/core';
+import { requestsHeld } from '@qflow/suites';
 import { applicationFrom, hasOnlyTraffic, isItemKey, newKey, valueFor } from '../application/application.ts';
 import type { DescribedTarget } from '../application/described.ts';
 import { FirstRequests } from '../application/first-requests.ts';
@@ -17,6 +19,7 @@ import { withSingleRequests } from '../application/single-client.ts';
 import { ITEMS } from '../application/workload.ts';
 import { Written } from '../application/written.ts';
 import { httpClient } from '../http/client.ts';
+import { Conventions } from '../http/conventions.ts';
 import { Elements } from '../http/elements.ts';
 import type { Hosting } from '../http/hosting.ts';
 import { calledAt } from '../http/leader.ts';
@@ -26,7 +29,11 @@ import { headersFor, holesOf, sourceOf } from '../http/request-template.ts';
 import type { Requests } from '../http/requests.ts';
 import { sender } from '../http/sender.ts';
 import { Session } from '../http/session.ts';
+import { storeOperationsIn } from '../http/store-operations.ts';
 import { loadTls } from '../http/tls.ts';
+import { workloadsOf } from '../operations/operations.ts';
+import { nameOf } from '../operations/perform.ts';
+import { withSlowRequests } from '../operations/slow.ts';
 import { noMisplacedValues } from '../system/misplaced.ts';
 import { named, namingFor } from '../system/naming.ts';
 import type { OwnSystem } from '../system/own-system.ts';
@@ -34,6 +41,8 @@ import { readBack } from '../system/preflight.ts';
 import { termsOf } from '../system/terms.ts';
 import { answersUnderstood } from '../system/understood.ts';
 import { MOST_PRINTED } from './services/prepare.ts';
+import { storeClient } from './store/client.ts';
+import { operationsOver } from './store/operations.ts';
 
 /** Adds the clients and checks of a description to its hosting. */
 export function hostedSystem(
@@ -53,7 +62,10 @@ export function hostedSystem(
   const observer = new HttpObserver({ ready, leader, headers: headersFor(headers, {}), tls, called, hint });
   const services = target.services ?? [{ name: 'server', nodes: nodes.map((node) => node.name), tolerance: 0 }];
   const application = { tls, secrets, ...applicationFrom(requests, hosting, services) };
-  const conventions = application.operations[0]?.conventions;
+  const conventions = application.operations[0]?.conventions ?? new Conventions(requests);
+  const operations = operationsOver(requests);
+  const terms = termsOf(requests);
+  const promises = { ...terms.promises, ...(requests.events?.clockAt && { logicalClocks: true }) };
   const isApplication = !isStore(requests, services);
   const stepListeners = new Set<(key: string, text: string) => void>();
   const onStep = (key: string, text: string): void => {
@@ -112,9 +124,12 @@ export function hostedSystem(
         if (hasOnlyTraffic(application)) return readyClient(application, sender(options, route));
         const sending = sender(options, route);
         const ofItems = withSingleRequests(application, written, sending);
-        return isApplication
+        const usual = isApplication
           ? firstRequests.watch(ofItems, sending)
-          : byKey(ofItems, named(httpClient(ofStore, route), naming));
+          : split(({ key }) => isItemKey(key), ofItems, named(httpClient(ofStore, route), naming));
+        if (Object.keys(operations).length === 0) return usual;
+        const further = named(storeClient({ ...ofStore, operations, promises }, route), naming);
+        return split((operation) => nameOf(operation, operations) in operations, further, usual);
       },
       observe: async (node, endpoint, withinMs) =>
         hosting.tests === undefined && servers.some(({ index }) => index === node.index)
@@ -126,19 +141,25 @@ export function hostedSystem(
   const whole: DescribedTarget = {
     reports: [],
     ...target,
-    ...termsOf(requests),
+    ...terms,
+    promises,
+    ...(requests.slow && withSlowRequests(target)),
+    keys: { ...(isApplication ? {} : keysOfStores), ...target.keys },
     startsWithinMs: target.startsWithinMs ?? requests.startsWithin,
     name,
     version,
     // An application's rate counts its writes, and as many reads come with them.
     ratePerSecond: rate && rate * (isApplication && application.operations.length > 0 ? 2 : 1),
-    workloads: isApplication ? [ITEMS] : ['register', 'set', ITEMS],
+    workloads: isApplication
+      ? [ITEMS]
+      : [
+          ...(write === undefined ? [] : ['register', 'set', ITEMS]),
+          ...(Object.keys(operations).length === 0 ? [] : workloadsOf(operations)),
+        ],
     prepare,
     preflight: async (request) =>
       (await withinOutside(application, request.cluster, () =>
-        request.workload.name === ITEMS
-          ? firstItems(application, request)
-          : conventions!.tried(() => readBack(request)),
+        request.workload.name === ITEMS ? firstItems(application, request) : conventions.tried(() => readBack(request)),
       )) ?? observer.whyNoLeader(request),
     described: () => ({ application, isApplication, secrets, stepListeners }),
   };
@@ -152,14 +173,34 @@ export function hostedSystem(
   };
 }
 
-/** Equal nodes that keep values under the tool's keys, and make none of an application's promises. */
+/** For `Target.keys`. */
+const keysOfStores = {
+  ...Object.fromEntries(
+    Object.entries({
+      write: ['register', 'set'],
+      transaction: ['list-append', 'rw-register', 'long-fork', 'transfers', 'transactions', 'spending'],
+      lock: ['leases'],
+      queue: ['message-log'],
+      'queue.dequeue': ['message-queue'],
+      counter: ['increments'],
+      ids: ['unique-ids'],
+      events: ['broadcast'],
+      document: ['documents'],
+      content: ['blocks'],
+    }).flatMap(([key, workloads]) => workloads.map((workload) => [workload, key])),
+  ),
+  [requestsHeld.name]: 'slow',
+};
+
+/** Equal nodes that keep values under the tool's keys or have other operations of a store, and make none of an application's promises. */
 function isStore(requests: Requests, services: readonly Service[]): boolean {
   const { read, write, operations, retried, invariant, promises = {} } = requests;
   const ofRead = read === undefined ? [] : holesOf(read);
+  const hasRegisters = write !== undefined && ofRead.includes('key');
+  const hasOthers = (read ?? write) === undefined && storeOperationsIn(requests).some((key) => key !== 'slow');
   return (
-    write !== undefined &&
+    (hasRegisters || hasOthers) &&
     (operations ?? retried ?? requests.traffic) === undefined &&
-    ofRead.includes('key') &&
     !ofRead.some((hole) => hole === 'value' || sourceOf(hole) === 'write') &&
     !placeholdersOf(requests).includes('uuid') &&
     services.every(({ role = 'server' }) => role === 'server') &&
@@ -171,10 +212,10 @@ function isStore(requests: Requests, services: readonly Service[]): boolean {
 /** The application lives only inside its tests, so nothing can be asked before or after them. */
 const withoutServer: Client = { apply: async () => ({ type: 'ok', value: null }), close: () => undefined };
 
-const byKey = (ofItems: Client, ofStore: Client): Client => ({
-  apply: (operation, withinMs) => (isItemKey(operation.key) ? ofItems : ofStore).apply(operation, withinMs),
+const split = (isOfFirst: (operation: PlannedOperation) => boolean, first: Client, second: Client): Client => ({
+  apply: (operation, withinMs) => (isOfFirst(operation) ? first : second).apply(operation, withinMs),
   close() {
-    ofItems.close();
-    ofStore.close();
+    first.close();
+    second.close();
   },
 });

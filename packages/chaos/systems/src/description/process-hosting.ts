@@ -7,8 +7,9 @@ import type { DeployOptions } from '../command/deployed.ts';
 import { rollingUpgrade } from '../experiments/upgrade/rolling-upgrade.ts';
 import type { Hosting, HostingKind } from '../http/hosting.ts';
 import { type Called, calledAt } from '../http/leader.ts';
-import { filledIn } from '../http/placeholders.ts';
+import { filledIn, tellsPeers } from '../http/placeholders.ts';
 import type { NodePlace } from '../system/place.ts';
+import { formationKeysIn } from './formation/schema.ts';
 import type { WrittenSystem } from './schema.ts';
 import { writtenSystemSchema } from './schema.ts';
 import { needsServicesHosting, servicesHosting } from './services/hosting.ts';
@@ -21,10 +22,22 @@ export function processHosting(system: WrittenSystem, base: string): Hosting {
   const isPlain = start !== undefined && tls === undefined && !ipv6;
   return {
     ...hosting,
-    target: { ...target, prepare: async (request) => target.prepare(ipv6 ? onIpv6(request) : request) },
+    target: {
+      ...target,
+      ...(hasPeers(system) && { hasPeers: true }),
+      ...(start && { keys: { 'disks.wipe': 'mayLoseDisk: true' } }),
+      prepare: async (request) => target.prepare(ipv6 ? onIpv6(request) : request),
+    },
     env: { ...system.env, ...system.tests?.env },
     ...(isPlain ? { hint: 'a node that listens on ::1 needs "ipv6: true", and one with HTTPS needs "tls"' } : {}),
   };
+}
+
+/** Nodes on ::1 have no addresses in a network namespace. */
+function hasPeers(system: WrittenSystem): boolean {
+  const { nodes, start = [], env, leader, ipv6 } = system;
+  const isTold = [...start, ...Object.values(env)].some(tellsPeers) || formationKeysIn(system).length > 0;
+  return typeof nodes === 'number' && nodes > 1 && !ipv6 && (isTold || leader !== undefined);
 }
 
 function nodesHosting(system: WrittenSystem, directory: string): Hosting {
@@ -84,7 +97,7 @@ function nodesOf(system: WrittenSystem, directory: string): Nodes {
       listensAt: (place) => `${system.tls === undefined ? 'http' : 'https'}://${place.address()}`,
       labels,
       ...(system.port === undefined ? {} : { port: system.port }),
-      mayLoseDisk: false,
+      mayLoseDisk: system.mayLoseDisk === true,
     },
     called: () => calledAt(places),
     experiments: rolling === undefined ? [] : [rolling.experiment],

@@ -4,6 +4,7 @@ import { refusesOutsideCalls } from '../http/refusal.ts';
 import { checkRequests, requestsSchema } from '../http/requests.ts';
 import { either } from '../http/schema-parts.ts';
 import { testsSchema } from '../http/traffic.ts';
+import { formationKeys, formationKeysIn } from './formation/schema.ts';
 import { keepsData } from './services/external.ts';
 import { mistakeInProcesses } from './services/mistakes.ts';
 import { servicesSchema } from './services/schema.ts';
@@ -31,6 +32,9 @@ export const writtenSystemSchema = z
     ).default(1),
     start: commandSchema.optional(),
     ...processKeys,
+    ...formationKeys,
+    /** A node may come back with an empty disk, so built-in experiments wipe nodes. */
+    mayLoseDisk: z.boolean('must be true or false').optional(),
     /** Run in turn, once in each deployment, after the dependencies are ready. */
     before: commandsSchema.optional(),
     /** `before` changes only `{data}` and the presets, and a deployment that passed may serve the next experiment. */
@@ -51,9 +55,8 @@ export const writtenSystemSchema = z
   .superRefine((description, context) => {
     const { nodes, start, upgrade, downgrade, ipv6 } = description;
     const refuse = (path: string, message: string): void => context.addIssue({ code: 'custom', path: [path], message });
-    for (const key of (['services', 'before', 'files', 'stopSignal', 'outside', 'commands'] as const).filter(
-      (one) => description[one] !== undefined,
-    )) {
+    const ofStarted = ['services', 'before', 'files', 'stopSignal', 'outside', 'commands'] as const;
+    for (const key of [...ofStarted.filter((one) => description[one] !== undefined), ...formationKeysIn(description)]) {
       if (Array.isArray(nodes))
         return refuse(key, 'needs a server that the run starts; replace the list of "nodes" by "start"');
       if (upgrade !== undefined) return refuse('upgrade', `cannot be combined with "${key}"; remove one of them`);
@@ -87,6 +90,7 @@ export const writtenSystemSchema = z
       refuse('downgrade', 'says whether nodes change back after "upgrade", which is not there');
     if (Array.isArray(nodes)) {
       if (start !== undefined) refuse('start', 'these nodes run already; say it at each node, where it may be killed');
+      if (description.mayLoseDisk) refuse('mayLoseDisk', 'these nodes run already, and their disks are never wiped');
       if (ipv6 !== undefined) refuse('ipv6', 'these nodes run already; write their "url" as http://[::1]:8080');
       if (upgrade !== undefined)
         refuse('upgrade', 'these nodes run already, and only those that a run starts are upgraded');

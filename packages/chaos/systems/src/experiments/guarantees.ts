@@ -1,30 +1,9 @@
 import { completedOperations } from '@qflow/checkers';
-import { at, crash, type Experiment, experiment, partition, pause, seconds, skewClock } from '@qflow/core';
-import * as loads from './loads.ts';
-
-type Faults = Pick<Experiment, 'harmMs' | 'timeline' | 'beyondTolerance'>;
+import { at, type Experiment, experiment, pause, seconds, skewClock } from '@qflow/core';
+import { briefPause, type Faults, failovers, loads } from '@qflow/suites';
 
 const leader = { nodes: 'leader' } as const;
 const PUBLISH_TIMEOUT_MS = 1_000;
-
-const failovers: Faults = {
-  harmMs: seconds(8),
-  timeline: [
-    at(seconds(0.5), crash(leader), { lastsMs: seconds(1), awaitsFailover: true }),
-    at(seconds(3), pause(leader), { lastsMs: seconds(1), awaitsFailover: true }),
-    at(seconds(5.5), partition({ ...leader, shape: 'aside' }), {
-      lastsMs: seconds(2),
-      awaitsFailover: true,
-      ifPossible: true,
-    }),
-  ],
-};
-
-/** Too short for a failover: the clients themselves are the test. */
-const briefPause: Faults = {
-  harmMs: seconds(4),
-  timeline: [at(seconds(1), pause({ nodes: { role: 'any', count: 1 } }), { lastsMs: 100 })],
-};
 
 const clockJump: Faults = {
   harmMs: seconds(4),
@@ -36,8 +15,8 @@ function pauseBeyond(timeoutMs: number): Faults {
   return { harmMs: lastsMs + seconds(2), timeline: [at(seconds(0.5), pause(leader), { lastsMs })] };
 }
 
-/** The experiments on transactions, locks, queues, counters and ids. Their checks read only what clients record. */
-export function guaranteeExperiments(target: loads.Subject): readonly Experiment[] {
+/** Beside those of the suites: further experiments on transactions, locks, queues, counters and ids. Their checks read only what clients record. */
+export function guaranteeExperiments(target: loads.Promising): readonly Experiment[] {
   return [...ofTransactions(target), ...ofLocks(target), ...ofQueues(target), ...ofCounters()].map((written) =>
     experiment({
       ...written,
@@ -49,20 +28,13 @@ export function guaranteeExperiments(target: loads.Subject): readonly Experiment
   );
 }
 
-const ofTransactions = (target: loads.Subject) => [
+const ofTransactions = (target: loads.Promising) => [
   {
     name: 'distributed/isolation',
     question: 'Do concurrent transactions keep the promised isolation level?',
     expectation: 'They show no anomaly that the level forbids.',
     ...loads.lists(target),
     ...briefPause,
-  },
-  {
-    name: 'distributed/transactions',
-    question: 'Do transactions over several keys stay whole while nodes and links fail?',
-    expectation: 'They keep the promised isolation level. No commit is lost, and none takes effect in part.',
-    ...loads.lists(target),
-    ...failovers,
   },
   {
     name: 'distributed/rw-register',
@@ -87,17 +59,10 @@ const ofTransactions = (target: loads.Subject) => [
   },
 ];
 
-function ofLocks(target: loads.Subject) {
+function ofLocks(target: loads.Promising) {
   const held = loads.heldLocks(target);
   const guard = target.promises?.fencing === true ? 'fencing' : 'mutual-exclusion';
   return [
-    {
-      name: 'distributed/locks',
-      question: 'Does a lock exclude a holder that stalls, loses its lease, and then writes on?',
-      expectation: 'Fencing tokens only grow, so that the resource can refuse the late holder.',
-      ...loads.expiringLocks(target),
-      ...briefPause,
-    },
     {
       name: 'distributed/lock-failover',
       question: 'Does a lock stay with its holder while nodes and links fail?',
@@ -116,7 +81,7 @@ function ofLocks(target: loads.Subject) {
   ];
 }
 
-const ofQueues = (target: loads.Subject) => [
+const ofQueues = (target: loads.Promising) => [
   {
     name: 'distributed/queue',
     question: 'Does a queue keep every acknowledged message while nodes and links fail?',

@@ -14,7 +14,7 @@ export const placeholders: Readonly<Record<string, string>> = {
   '{data}': 'a directory of its own, empty at first',
 };
 
-const nodeScope: PlaceholderScope = { form: /^[a-z][a-z-]*(:[a-z][a-z0-9-]*)?$/ };
+export const nodeScope: PlaceholderScope = { form: /^[a-z][a-z-]*(:[a-z][a-z0-9-]*)?$/ };
 
 /** `{db}` and `{db.host}`. */
 export const serviceScope: PlaceholderScope = { form: /^[a-z][a-z0-9-]*(\.[a-z]+)?$/ };
@@ -33,7 +33,9 @@ export const tellsHost = (text: string): boolean =>
   placeholdersIn(text, nodeScope).some(({ inner }) => inner === 'host' || inner === 'address');
 
 export const tellsPeers = (text: string): boolean =>
-  placeholdersIn(text, nodeScope).some(({ name }) => ['peers', 'peer-urls', 'nodes'].includes(name));
+  placeholdersIn(text, nodeScope).some(({ name }) =>
+    ['peers', 'peer-urls', 'nodes', 'peer-args', 'first-node'].includes(name),
+  );
 
 const othersOf = ({ nodes, index }: NodePlace) => nodes.filter((other) => other.index !== index);
 

@@ -1,11 +1,14 @@
 import { holesOf } from './request-template.ts';
 import type { Requests } from './requests.ts';
+import { type StoreOperations, storeOperationsIn } from './store-operations.ts';
 
-type Described = Pick<Requests, 'read' | 'operations' | 'traffic' | 'outside' | 'allowOutsideCalls'>;
+type Described = Pick<Requests, 'read' | 'operations' | 'traffic' | 'outside' | 'allowOutsideCalls'> & StoreOperations;
 
-/** Whether the description only reads by `{key}`, as that of a key-value store does. */
-export function readsOnlyByKey({ read, operations, traffic, outside }: Described): boolean {
-  const holes = read === undefined ? [] : holesOf(read);
+/** Whether the description only reads by `{key}` or by the other operations of a store. */
+export function readsOnlyByKey(description: Described): boolean {
+  const { read, operations, traffic, outside } = description;
+  const isOtherStore = storeOperationsIn(description).some((key) => key !== 'slow');
+  const holes = read === undefined ? (isOtherStore ? ['key'] : []) : holesOf(read);
   return (operations ?? traffic ?? outside) === undefined && holes.length > 0 && holes.every((name) => name === 'key');
 }
 

@@ -7,9 +7,12 @@ import {
   type RequestTemplate,
   type Step,
   sourceOf,
+  unknownIn,
 } from './request-template.ts';
+import { type StoreOperations, storeOperationsIn } from './store-operations.ts';
+import { holesOfStore, mistakesInStore } from './store-rules.ts';
 
-interface Templates extends OperationKeys {
+interface Templates extends OperationKeys, StoreOperations {
   readonly cas?: RequestTemplate | undefined;
   readonly login?: readonly Step[] | undefined;
   readonly setup?: readonly Step[] | undefined;
@@ -44,7 +47,13 @@ export function placeholdersOf(requests: Templates): readonly string[] {
     once?.ask,
   ]);
   const templates = [read, cas, ...ofOperations, ...[...login, ...setup].map(({ send }) => send)];
-  return [...new Set([...templates.flatMap(allHolesOf), ...Object.values(headers).flatMap(holesIn)])];
+  return [
+    ...new Set([
+      ...templates.flatMap(allHolesOf),
+      ...holesOfStore(requests),
+      ...Object.values(headers).flatMap(holesIn),
+    ]),
+  ];
 }
 
 /** The names that a session gives values to. */
@@ -56,14 +65,6 @@ export const sessionSourcesOf = ({ login, setup, before }: Templates): readonly 
   'cookie',
 ];
 
-/** A placeholder that the request does not take. `write.PATH` among `known` stands for all fields of that response. */
-export function unknownIn(holes: readonly string[], known: readonly string[]): string | null {
-  const unknown = holes.find((name) => !known.includes(name.replace(/\..+/, '.PATH')));
-  if (unknown === undefined) return null;
-  const shown = known.map((name) => `{${name.replace('cookie.PATH', 'cookie.NAME')}}`);
-  return `{${unknown}} stands for nothing here; this request takes ${shown.join(' ') || 'no placeholders'}`;
-}
-
 /** The mistakes between the requests of a description, each with its key. */
 export function* mistakesIn(requests: Templates): Generator<Mistake> {
   const ofNames = [...inNames(requests)];
@@ -72,6 +73,10 @@ export function* mistakesIn(requests: Templates): Generator<Mistake> {
   yield* inTopLevel(requests);
   yield* inPlaceholders(requests);
   yield* inOperations(requests);
+  yield* mistakesInStore(
+    requests,
+    sessionSourcesOf(requests).map((name) => `${name}.PATH`),
+  );
   if (requests.invariant !== undefined && requests.promises?.invariant !== undefined)
     yield ['invariant', 'stands under "promises" too; keep one'];
   for (const [place, name] of (requests.compare ?? []).entries()) {
@@ -102,6 +107,10 @@ function* inNames({ login = [], setup = [], operations = {} }: Templates): Gener
 function* inTopLevel(requests: Templates): Generator<Mistake> {
   const { read, write, cas, headers, promises = {}, operations = {} } = requests;
   const hasOperations = Object.keys(operations).length > 0;
+  const [ofStore] = storeOperationsIn(requests).filter((key) => key !== 'slow');
+  if (ofStore !== undefined && (hasOperations || (requests.traffic ?? requests.tests) !== undefined))
+    return yield [ofStore, 'is for stores, and cannot be combined with "operations", "traffic" or "tests"'];
+  if (ofStore !== undefined && (read ?? write ?? cas) === undefined) return;
   if (
     read === undefined &&
     !hasOperations &&

@@ -31,9 +31,12 @@ export interface PlainRequest {
 const methods = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE'];
 const requestScope: PlaceholderScope = { form: /^(key|value|expected|uuid|[^.:]+\.[^:]+)$/ };
 /** These placeholders also count after a dollar, as in the price `${value}`, and a request is sent while they have no value. */
-const basic = /^(key|value|expected|(write|login)\.[^:]+)$/;
+const basic = /^((key|value|expected)(\.base64)?|(write|login)\.[^:]+)$/;
 /** Takes misspelt placeholders too, so that they can be reported. `${name}` belongs to a template of the server's. */
 const anyScope: PlaceholderScope = { form: /./, notAfter: ['$'] };
+
+/** `value` of `value.base64`. */
+const encodedIn = (hole: string): string | undefined => /^(key|value|expected)\.base64$/.exec(hole)?.[1];
 
 const isGraphQl = ({ path, body = '' }: RequestTemplate): boolean =>
   /graphql|"query"\s*:|\b(query|mutation)\b[\w\s]*[({]/i.test(`${path} ${body}`);
@@ -66,7 +69,7 @@ export function holesOf(template: RequestTemplate): readonly string[] {
   const inGraphQl = isGraphQl(template);
   const known = placeholdersIn(text, requestScope).filter((one) => counts(one, text, inGraphQl));
   const unknown = inGraphQl ? [] : placeholdersIn(text, anyScope).filter(({ inner }) => !requestScope.form.test(inner));
-  return [...known, ...unknown].map(({ inner }) => inner);
+  return [...known, ...unknown].map(({ inner }) => encodedIn(inner) ?? inner);
 }
 
 /** The placeholders of a template, with those of its own headers. */
@@ -82,7 +85,10 @@ export function requestFor(template: RequestTemplate, filling: Filling): PlainRe
         ? lookUp(one)
         : undefined,
     );
-  const filled = (name: string) => filling[name] ?? (name.startsWith('login.') ? '***' : null);
+  const filled = (name: string): Filling[string] => {
+    const plain = filling[encodedIn(name) ?? name] ?? (name.startsWith('login.') ? '***' : null);
+    return plain === null || encodedIn(name) === undefined ? plain : Buffer.from(String(plain)).toString('base64');
+  };
   const textOf = (name: string): string => filled(name)?.toString() ?? '';
   const urlEncoded = (text: string): string => fill(text, ({ inner }) => encodeURIComponent(textOf(inner)));
   const link = linkOf(path);
@@ -135,3 +141,11 @@ export function headersFor(headers: Readonly<Record<string, string>>, filling: F
 }
 
 const endsInsideString = (json: string): boolean => json.replace(/\\./g, '').split('"').length % 2 === 0;
+
+/** A placeholder that the request does not take. `write.PATH` among `known` stands for all fields of that response. */
+export function unknownIn(holes: readonly string[], known: readonly string[]): string | null {
+  const unknown = holes.find((name) => !known.includes(name.replace(/\..+/, '.PATH')));
+  if (unknown === undefined) return null;
+  const shown = known.map((name) => `{${name.replace('cookie.PATH', 'cookie.NAME')}}`);
+  return `{${unknown}} stands for nothing here; this request takes ${shown.join(' ') || 'no placeholders'}`;
+}

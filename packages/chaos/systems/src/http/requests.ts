@@ -4,9 +4,10 @@ import { namedCommandsSchema } from './command-schema.ts';
 import { operationsSchema } from './operations.ts';
 import { outsideSchema } from './outside.ts';
 import { applicationPromises, invariantSchema } from './promises.ts';
-import { mistakesIn, unknownIn } from './request-rules.ts';
+import { mistakesIn } from './request-rules.ts';
 import { headersSchema, request, responseKeys, stepsSchema } from './request-schemas.ts';
-import { holesOf } from './request-template.ts';
+import { holesOf, unknownIn } from './request-template.ts';
+import { storeOperationKeys } from './store-operations.ts';
 import { tlsSchema } from './tls.ts';
 import { trafficSchema } from './traffic.ts';
 
@@ -28,7 +29,7 @@ export const requestsSchema = z.object({
     .regex(/^[\w.-]+$/, 'may hold only the letters a to z and A to Z, digits, ".", "_" and "-"')
     .default('own-system'),
   version: z.coerce.string().default('unknown'),
-  /** Needed unless there are `operations` or `traffic`. */
+  /** Needed unless there are other operations, or `traffic`. */
   read: request('GET /{key}').optional(),
   /** Absent, and without `operations`: the system is only read. */
   write: request('PUT /{key} {value}').optional(),
@@ -43,6 +44,7 @@ export const requestsSchema = z.object({
   /** Sent once for each deployment, after the login. */
   setup: stepsSchema('POST /shops').optional(),
   cas: request('POST /{key}?from={expected} {value}').optional(),
+  ...storeOperationKeys,
   ...responseKeys,
   /** Part of the response to a cas where another value is there, beside 409 and 412. */
   mismatch: z.string().min(1).optional(),

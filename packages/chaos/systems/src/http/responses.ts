@@ -77,6 +77,13 @@ export function outcomeOfWrite(
   return { ...outcome, exchange: { request: `${asked.method} ${asked.path}`, response: briefOf(answer), status } };
 }
 
+/** Whether the condition of a write did not hold. @param mismatch the text that says so in this system */
+export const isConflict = (answer: Answer, mismatch?: string): boolean =>
+  [409, 412].includes(answer.status) ||
+  (mismatch === undefined
+    ? isSuccess(answer) && reportsMismatch(parseBody(answer.text))
+    : says('store', answer, mismatch));
+
 /** @param mismatch part of the response where another value is there */
 export function outcomeOfCas(
   answer: Exchange,
@@ -87,13 +94,8 @@ export function outcomeOfCas(
 ): Outcome {
   if (answer.came !== 'answer') return failureOf('store', answer, asked, 'info');
   // Some APIs cannot expect the absence of a value, and reject the request.
-  const rejections = [404, 409, 412, ...(value[0] === null ? [400, 422] : [])];
-  const isMismatch =
-    rejections.includes(answer.status) ||
-    (mismatch === undefined
-      ? isSuccess(answer) && reportsMismatch(parseBody(answer.text))
-      : says('store', answer, mismatch));
-  return isMismatch
+  const rejections = [404, ...(value[0] === null ? [400, 422] : [])];
+  return rejections.includes(answer.status) || isConflict(answer, mismatch)
     ? { type: 'fail', error: MISMATCH, cause: 'status' }
     : outcomeOfWrite(answer, asked, value, conventions);
 }

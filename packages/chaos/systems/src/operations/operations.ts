@@ -15,6 +15,10 @@ export interface Transaction {
 /** A granted lock, with any further data that its release needs. */
 export type Grant = { readonly token?: number | string } & Readonly<Record<string, Json>>;
 
+/** A delivered event, alone or with its Lamport time or vector clock. */
+export type Delivered =
+  string | { readonly message: string; readonly clock?: number | Readonly<Record<string, number>> };
+
 /** The operations of a system over one connection. It gets the workloads whose operations it has. */
 export interface Operations<Connection> {
   /** A user's own workload may read a set this way, too. */
@@ -48,6 +52,24 @@ export interface Operations<Connection> {
   count?(connection: Connection, key: string): Promise<number | string | bigint | Nothing>;
 
   generate?(connection: Connection, key: string): Promise<number | string | bigint>;
+
+  publish?(connection: Connection, key: string, message: string): Promise<unknown>;
+  /** The events that this node has delivered, the oldest first. It may have forgotten some. */
+  deliveries?(connection: Connection, key: string): Promise<readonly Delivered[]>;
+
+  /** Adds an entry to the list in a replicated document. */
+  insert?(connection: Connection, key: string, entry: string): Promise<unknown>;
+  entries?(connection: Connection, key: string): Promise<readonly string[]>;
+  /** Overwrites one field of that document. */
+  rename?(connection: Connection, key: string, title: string): Promise<unknown>;
+  title?(connection: Connection, key: string): Promise<string | Nothing>;
+
+  /** Stores content, and resolves with its hash. */
+  put?(connection: Connection, content: string): Promise<string>;
+  get?(connection: Connection, hash: string): Promise<string | Nothing>;
+
+  /** Any request that occupies the server for a second or more. */
+  slow?(connection: Connection): Promise<unknown>;
 }
 
 /** Thrown by an operation that the system has rolled back because of a conflict. */
@@ -70,8 +92,17 @@ const groups: readonly { readonly needs: readonly Name[]; readonly workloads: re
   { needs: ['enqueue', 'messages'], workloads: ['message-log'] },
   { needs: ['increment', 'count'], workloads: ['increments'] },
   { needs: ['generate'], workloads: ['unique-ids'] },
+  { needs: ['publish', 'deliveries'], workloads: ['broadcast'] },
+  { needs: ['insert', 'entries', 'rename', 'title'], workloads: ['documents'] },
+  { needs: ['put', 'get'], workloads: ['blocks'] },
+  { needs: ['slow'], workloads: [] },
 ];
 const names = [...new Set(groups.flatMap(({ needs }) => needs))];
+
+/** By workload: the first operation that it needs. */
+export const operationsByWorkload: Readonly<Record<string, Name>> = Object.fromEntries(
+  groups.flatMap(({ needs, workloads }) => workloads.map((workload) => [workload, needs[0]!])),
+);
 
 /** The workloads that these operations serve. @throws TypeError for an operation that no workload could use */
 export function workloadsOf(operations: Operations<never>): readonly string[] {

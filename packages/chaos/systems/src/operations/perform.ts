@@ -1,9 +1,20 @@
 import type { Json } from '@qflow/checkers';
-import { ABORTED, MISMATCH, type Outcome, type PlannedOperation } from '@qflow/core';
+import { ABORTED, MISMATCH, type Outcome, onlyReads, type PlannedOperation } from '@qflow/core';
 import { notUnderstood } from '../system/understood.ts';
+import type { Context } from './context.ts';
 import { Aborted, type Operations } from './operations.ts';
-import { booleanOf, elementsOf, grantOf, idOf, integerOf, textOf, textsOf, WrongResult } from './results.ts';
-import { type Context, transact } from './transactions.ts';
+import {
+  booleanOf,
+  deliveredOf,
+  elementsOf,
+  grantOf,
+  idOf,
+  integerOf,
+  textOf,
+  textsOf,
+  WrongResult,
+} from './results.ts';
+import { transact } from './transactions.ts';
 
 /** Carries out an operation of a workload. Errors of the system pass through, since only the caller knows which are sure. */
 export async function perform<Connection>(
@@ -12,7 +23,7 @@ export async function perform<Connection>(
   operation: PlannedOperation,
   context: Context,
 ): Promise<Outcome> {
-  const name = nameOf(operation);
+  const name = nameOf(operation, operations);
   if (operations[name] === undefined)
     return { type: 'fail', error: `the target has no operation "${name}"`, cause: 'other' };
   try {
@@ -26,7 +37,9 @@ export async function perform<Connection>(
 }
 
 /** Histories use Jepsen's names, in which several workloads share `read` and `add`. */
-function nameOf({ f, key }: PlannedOperation): keyof Operations<never> {
+export function nameOf({ f, key }: PlannedOperation, { insert }: Operations<never>): keyof Operations<never> {
+  if (f === 'add' && insert !== undefined && /(^|-)d\d+$/.test(key ?? '')) return 'insert';
+  if (f === 'keep' || f === 'fetch') return f === 'keep' ? 'put' : 'get';
   if (f === 'txn' || f === 'transfer' || (f === 'read' && key === undefined)) return 'transaction';
   if (f === 'read' && key?.endsWith('elements')) return 'elements';
   if (f === 'read' && key?.endsWith('increments')) return 'count';
@@ -34,7 +47,26 @@ function nameOf({ f, key }: PlannedOperation): keyof Operations<never> {
   return f === 'drain' ? 'messages' : (f as keyof Operations<never>);
 }
 
-/** Undefined stands for a mismatch. Registers, sets and counters arrive with the run's names; the others get them here. */
+const ofOwnNode = ['publish', 'deliveries', 'insert', 'entries', 'rename', 'title', 'put', 'get', 'slow'];
+
+/** Whether the operation is about the client's own node, so that no other may get it. */
+export const staysAtNode = (operation: PlannedOperation, operations: Operations<never>): boolean =>
+  ofOwnNode.includes(nameOf(operation, operations));
+
+/** Whether a missing response is a sure failure. */
+export const changesNothing = (operation: PlannedOperation): boolean =>
+  onlyReads(operation) || ['deliveries', 'entries', 'title', 'fetch'].includes(operation.f);
+
+/** The content of the block `b7/4096` is the run's value `b7`, filled up to that size. */
+function contentOf(key: string, { naming }: Context): string {
+  const [name = '', bytes = '0'] = key.split('/');
+  return naming.value(name.padEnd(Number(bytes), '.'));
+}
+
+/** The topic of all events. */
+const TOPIC = 'events';
+
+/** Undefined stands for a mismatch. Registers, sets, counters and the entries of documents arrive with the run's names; the others get them here. */
 async function resultOf<Connection>(
   system: Required<Operations<Connection>>,
   connection: Connection,
@@ -44,7 +76,7 @@ async function resultOf<Connection>(
   const { key = '', value } = operation;
   const { naming } = context;
   const plain = (message: string | null): Json => message && (naming.plain(message) ?? message);
-  const name = nameOf(operation);
+  const name = nameOf(operation, system);
   switch (name) {
     case 'read': {
       const found = await system.read(connection, key);
@@ -52,6 +84,7 @@ async function resultOf<Connection>(
     }
     case 'write':
     case 'add':
+    case 'insert':
       await system[name](connection, key, String(value));
       return value;
     case 'cas': {
@@ -82,6 +115,37 @@ async function resultOf<Connection>(
       return plain(textOf(name, await system.dequeue(connection, naming.key(key))));
     case 'messages':
       return textsOf(name, await system.messages(connection, naming.key(key))).map(plain);
+    case 'publish':
+      await context.subscriber.publish(String(value), () =>
+        system.publish(connection, naming.key(TOPIC), naming.value(String(value))),
+      );
+      return value;
+    case 'deliveries': {
+      const listed = deliveredOf(await system.deliveries(connection, naming.key(TOPIC)));
+      const own = listed.filter(({ message }) => naming.plain(message) !== null);
+      return context.subscriber.read(own.map((event) => ({ ...event, message: naming.plain(event.message)! })));
+    }
+    case 'entries': {
+      const entries = textsOf(name, await system.entries(connection, naming.key(key))).map(plain);
+      return context.promises.ordered === true ? entries : entries.toSorted();
+    }
+    case 'rename':
+      await system.rename(connection, naming.key(key), naming.value(String(value)));
+      return value;
+    case 'title':
+      return plain(textOf(name, await system.title(connection, naming.key(key))));
+    case 'put':
+      context.hashes.set(key, idOf(name, await system.put(connection, contentOf(key, context))));
+      return context.hashes.get(key)!;
+    case 'get': {
+      const hash = context.hashes.get(key);
+      if (hash === undefined) return undefined;
+      const content = textOf(name, await system.get(connection, hash));
+      return content === null ? null : content === contentOf(key, context) ? 'right' : 'wrong';
+    }
+    case 'slow':
+      await system.slow(connection);
+      return null;
     case 'transaction': {
       // A driver may run the body again after a conflict: the last attempt has committed.
       const attempts: (Json | undefined)[] = [];

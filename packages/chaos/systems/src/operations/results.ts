@@ -1,6 +1,8 @@
 import { inspect } from 'node:util';
 import type { Json } from '@qflow/checkers';
+import * as z from 'zod';
 import { isMisplaced } from '../system/misplaced.ts';
+import type { Delivered } from './operations.ts';
 
 /** A slip in a target's operations. It must not look like a defect of the system. */
 export class WrongResult extends Error {}
@@ -20,6 +22,17 @@ export const textsOf = (operation: string, result: unknown): readonly string[] =
 
 export const elementsOf = (operation: string, result: unknown): readonly Json[] =>
   Array.isArray(result) && result.some(isMisplaced) ? result : textsOf(operation, result);
+
+const deliveredSchema = z.array(
+  z.union([
+    z.string().transform((message) => ({ message })),
+    z.object({ message: z.string(), clock: z.union([z.number(), z.record(z.string(), z.number())]).exactOptional() }),
+  ]),
+);
+
+export const deliveredOf = (result: unknown): readonly Exclude<Delivered, string>[] =>
+  deliveredSchema.safeParse(result).data ??
+  wrong('deliveries', result, 'an array of strings, or of { message, clock }');
 
 export const booleanOf = (operation: string, result: unknown): boolean =>
   typeof result === 'boolean' ? result : wrong(operation, result, 'true or false');

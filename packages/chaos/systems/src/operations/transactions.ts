@@ -1,22 +1,11 @@
-import { type Json, LEVELS, type Level } from '@qflow/checkers';
-import type { PlannedOperation } from '@qflow/core';
-import type { Naming } from '../system/naming.ts';
+import type { Json } from '@qflow/checkers';
+import { hasSnapshots, type PlannedOperation } from '@qflow/core';
+import type { Context } from './context.ts';
 import type { Transaction } from './operations.ts';
 import { textOf, WrongResult } from './results.ts';
 
-export interface Context {
-  readonly naming: Naming;
-  readonly isolation?: Level | undefined;
-}
-
 type Step = readonly [f: 'r' | 'w' | 'append', key: string, value: string];
 type Transfer = Readonly<{ from: string; to: string; amount: number; opening: number }>;
-
-export const DEFAULT_ISOLATION = 'serializable';
-
-/** Whether a level rules out lost updates and read skew. */
-export const hasSnapshots = (level: Level = DEFAULT_ISOLATION): boolean =>
-  LEVELS.indexOf(level) >= LEVELS.indexOf('snapshot-isolation');
 
 /** Runs a `txn`, a `transfer` or a `read` of balances in an open transaction. Undefined: the account holds too little. */
 export async function transact(
@@ -42,7 +31,7 @@ export async function transact(
   return value;
 }
 
-function storeOf(transaction: Transaction, { naming, isolation }: Context) {
+function storeOf(transaction: Transaction, { naming, promises: { isolation } }: Context) {
   const read = async (key: string) => textOf('read of a transaction', await transaction.read(naming.key(key)));
   const write = (key: string, text: string) => transaction.write(naming.key(key), text);
   async function append(key: string, text: string): Promise<unknown> {

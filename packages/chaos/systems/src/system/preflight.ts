@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { Json } from '@qflow/checkers';
 import {
+  ABORTED,
   type Blame,
   type ClusterNode,
   errorAndCauseOf,
@@ -62,7 +63,7 @@ export function blameOf({ exchange }: Outcome, key: string): Blame {
   return { key: String(setting), placeholder: (unfilled ?? lacks)?.toString() };
 }
 
-type OfWorkload = Preflight & { readonly workload: Pick<Workload, 'finalReads'> };
+type OfWorkload = Preflight & { readonly workload: Pick<Workload, 'finalReads' | 'converges'> };
 
 /** Waits until every server takes a write, and a read before and after it. Resolves with the reason why one does not, or null. */
 export async function whyNotServing(preflight: OfWorkload): Promise<string | null> {
@@ -76,9 +77,10 @@ export async function whyNotServing(preflight: OfWorkload): Promise<string | nul
         if (isLoginRejected(outcome)) preflight.blame?.(blameOf(outcome, 'login'));
         return { progress: 'rejected', reason: outcome.error };
       }
+      const isConflict = [MISMATCH, ABORTED].includes(outcome.error) && outcome.transcript !== undefined;
       return {
         progress: 'unserved',
-        reason: `${node.name} did not serve within ${withinMs / 1_000} s: ${outcome.error}`,
+        reason: `${node.name} did not serve within ${withinMs / 1_000} s: ${outcome.error}${isConflict ? ` (${outcome.transcript})` : ''}`,
       };
     }
     return null;
@@ -87,25 +89,30 @@ export async function whyNotServing(preflight: OfWorkload): Promise<string | nul
   return (await Promise.all(reasons)).find((reason) => reason !== null) ?? null;
 }
 
-/** A remark where servers go on returning different values after the last write, or null. */
-export async function disagreement(preflight: OfWorkload): Promise<string | null> {
+/**
+ * A remark where servers go on returning different values after the last write, or null.
+ * @param waitsForLag replicas that may lag are compared too, within their promised time. Otherwise that is left to the experiments.
+ */
+export async function disagreement(preflight: OfWorkload, waitsForLag = false): Promise<string | null> {
   const [read] = preflight.workload.finalReads();
-  // Replicas that may lag are compared by the experiments, within the promised time.
-  if (read === undefined || preflight.promises?.consistency === 'eventual') return null;
+  const { consistency, withinMs: promisedMs = visibleWithinMs.eventual } = preflight.promises ?? {};
+  const mayLag = consistency === 'eventual' || preflight.workload.converges === true;
+  if (read === undefined || (mayLag && !waitsForLag)) return null;
+  const withinMs = mayLag ? promisedMs : AGREES_WITHIN_MS;
   const servers = serversOf(preflight.cluster);
-  return lastReason({ ...preflight, withinMs: AGREES_WITHIN_MS }, async () => {
+  return lastReason({ ...preflight, withinMs }, async () => {
     const outcomes = await Promise.all(servers.map((node) => send(read, preflight, node)));
     const values = outcomes.map((outcome) => (outcome.type === 'ok' ? contentOf(outcome.value) : null));
     const other = servers.find((_, place) => values[place] !== values[0]);
     if (other === undefined) return null;
-    const reason = `${servers[0]!.name} and ${other.name} return different values ${AGREES_WITHIN_MS / 1_000} s after the last write: do they share their data?`;
+    const reason = `${servers[0]!.name} and ${other.name} return different values ${withinMs / 1_000} s after the last write: do they share their data?`;
     return { progress: 'unserved', reason };
   });
 }
 
-/** The order of a set's elements does not count. */
+/** The order of a set's elements does not count, nor the place of a delivered event. */
 const contentOf = (value: Json): string =>
-  JSON.stringify(Array.isArray(value) ? value.map((one) => JSON.stringify(one)).sort() : value);
+  JSON.stringify(Array.isArray(value) ? value.map((one) => JSON.stringify(Object(one).id ?? one)).sort() : value);
 
 const lastReason = async (preflight: Preflight, attempt: (number: number) => Promise<Failure | null>) =>
   (await retry(preflight, attempt, (failure) => failure?.progress ?? 'final'))?.reason ?? null;

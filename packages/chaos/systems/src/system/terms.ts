@@ -1,5 +1,5 @@
 import { LEVELS } from '@qflow/checkers';
-import { parseDuration, type Terms } from '@qflow/core';
+import { broadcastLevels, parseDuration, type Terms } from '@qflow/core';
 import * as z from 'zod';
 
 const HOUR_MS = 3_600_000;
@@ -16,6 +16,11 @@ const time = z.union([z.string(), z.number()], timeWanted).transform((written, c
   return ms;
 });
 
+const linesWanted = 'must be a list of up to 16 texts in log lines, as in [entering candidate state]';
+const lines = z
+  .array(z.string(linesWanted).min(1, linesWanted).max(1_000, linesWanted), linesWanted)
+  .max(16, linesWanted);
+
 /** The guarantees and the pace of a system, with the same keys in a file and in code. */
 export const termsSchema = z.object({
   promises: z
@@ -25,6 +30,8 @@ export const termsSchema = z.object({
       delivery: z.enum(['at-least-once', 'exactly-once'], 'must be at-least-once or exactly-once').optional(),
       ordered: z.boolean('must be true or false').optional(),
       fencing: z.boolean('must be true or false').optional(),
+      broadcast: z.enum(broadcastLevels, `must be one of ${broadcastLevels.join(', ')}`).optional(),
+      logicalClocks: z.boolean('must be true or false').optional(),
       /** Longest time without service after the leader is lost. */
       failover: time.optional(),
       /** Longest time from the end of a fault until the system serves steadily and has converged. */
@@ -37,11 +44,13 @@ export const termsSchema = z.object({
   timeout: time.optional(),
   /** Requests per second, of all clients together. */
   rate: z.number(rateWanted).min(1, rateWanted).max(10_000, rateWanted).optional(),
+  /** Texts in the nodes' logs that mark the steps of their consensus, and of a node that catches up. */
+  logLines: z.strictObject({ consensus: lines.optional(), catchUp: lines.optional() }).optional(),
 });
 
 export type WrittenTerms = Readonly<z.input<typeof termsSchema>>;
 
-export function termsOf({ promises = {}, startsWithin, timeout, rate }: z.output<typeof termsSchema>): Terms {
+export function termsOf({ promises = {}, startsWithin, timeout, rate, logLines }: z.output<typeof termsSchema>): Terms {
   return {
     promises: {
       consistency: promises.consistency,
@@ -49,12 +58,15 @@ export function termsOf({ promises = {}, startsWithin, timeout, rate }: z.output
       delivery: promises.delivery,
       ordered: promises.ordered,
       fencing: promises.fencing,
+      broadcast: promises.broadcast,
+      logicalClocks: promises.logicalClocks,
       failoverMs: promises.failover,
       withinMs: promises.within,
     },
     startsWithinMs: startsWithin,
     timeoutMs: timeout,
     ratePerSecond: rate,
+    ...(logLines && { logLines }),
   };
 }
 

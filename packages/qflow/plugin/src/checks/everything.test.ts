@@ -1,9 +1,9 @@
 import { convergence, type Json, linearizable } from '@qflow/checkers';
+import { onPresentDisks } from '@qflow/suites';
 import { type At, end, faultEvent, historyAt, invoke, phase, said } from '@qflow/testkit';
 import { expect, test } from 'vitest';
 import { about } from './about.ts';
 import { readsGoForward } from './documents/reads-go-forward.ts';
-import { onPresentDisks } from './emptied-disks.ts';
 import { executionsAnswer } from './flows/executions-answer.ts';
 import { nothingLeftUndone } from './flows/nothing-left-undone.ts';
 import { runsLatestVersion } from './flows/runs-latest-version.ts';

@@ -1,10 +1,7 @@
 import type { Heels, PlannedOperation, Workload } from '@qflow/core';
-import { register, transactions } from '@qflow/core';
+import { blocks, broadcast, documents, register, transactions } from '@qflow/core';
 import * as z from 'zod';
 import { withApprovals } from './approvals.ts';
-import { blocks } from './blocks.ts';
-import { broadcast } from './broadcast.ts';
-import { documents } from './documents.ts';
 import { flags } from './flags.ts';
 import { flows } from './flows.ts';
 import { locks } from './locks.ts';

@@ -1,5 +1,5 @@
 import type { Target } from '@qflow/core';
-import { qflowExtension } from '@qflow/plugin';
+import { qflowExtension, withQflowsAdditions } from '@qflow/plugin';
 import { ownLabels } from '@qflow/systems';
 import { knobs } from './knobs.ts';
 import { messages } from './messages.ts';
@@ -28,6 +28,7 @@ export function qflow(options: QflowOptions = {}): Target {
     ],
     tolerance: (validators) => Math.floor((validators - 1) / 3),
     extension: qflowExtension,
+    extend: withQflowsAdditions,
     reports,
     messages,
     knobs,

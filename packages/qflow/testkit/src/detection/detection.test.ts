@@ -1,5 +1,5 @@
 import type { ExperimentResult } from '@qflow/core';
-import { experimentCatalogue } from '@qflow/suites';
+import { experimentCatalogue } from '@qflow/plugin';
 import { expect, test } from 'vitest';
 import { brokenNodeNamed } from '../broken-nodes/named.ts';
 import { detections } from './catalogue.ts';

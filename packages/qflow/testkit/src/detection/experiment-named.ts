@@ -1,5 +1,5 @@
 import type { Experiment } from '@qflow/core';
-import { experimentCatalogue } from '@qflow/suites';
+import { experimentCatalogue } from '@qflow/plugin';
 
 /** The experiment as it ships. @throws Error when there is none of that name */
 export function experimentNamed(name: string): Experiment {

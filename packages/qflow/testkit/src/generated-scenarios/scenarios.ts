@@ -1,7 +1,6 @@
 import { configured, draw, type Environment, type Experiment, offersOf, settingsSchema } from '@qflow/core';
 import { createRandom } from '@qflow/environments';
-import { qflowRegistry as registry } from '@qflow/plugin';
-import { anythingAtOnce } from '@qflow/suites';
+import { anythingAtOnce, qflowRegistry as registry } from '@qflow/plugin';
 import { qflow } from '@qflow/targets';
 
 /** The first seeds whose scenario has an operator's step of this kind, as the command generates them. */

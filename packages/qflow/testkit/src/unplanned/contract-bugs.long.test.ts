@@ -1,4 +1,4 @@
-import { anythingAtOnce } from '@qflow/suites';
+import { anythingAtOnce } from '@qflow/plugin';
 import { expect, onTestFinished, test } from 'vitest';
 import { contractBugs } from './contract-bugs.ts';
 import { plant } from './plant.ts';

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { anythingAtOnce } from '@qflow/suites';
+import { anythingAtOnce } from '@qflow/plugin';
 import { bugsNamed, countIn } from './arguments.ts';
 import { type Effect, type Effects, standingOf } from './effects.ts';
 import { Kept } from './kept.ts';

@@ -1,4 +1,4 @@
-import { anythingAtOnce } from '@qflow/suites';
+import { anythingAtOnce } from '@qflow/plugin';
 import type { UnplannedBug } from './bug.ts';
 import { sets } from './bugs.ts';
 import { type Effects, type Find, standingOf } from './effects.ts';

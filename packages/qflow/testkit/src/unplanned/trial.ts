@@ -1,8 +1,7 @@
 import type { HistoryEvent } from '@qflow/checkers';
 import { Behaviour, configured, type RunConfiguration } from '@qflow/core';
 import { simulation } from '@qflow/environments';
-import { qflowRegistry as registry } from '@qflow/plugin';
-import { anythingAtOnce } from '@qflow/suites';
+import { anythingAtOnce, qflowRegistry as registry } from '@qflow/plugin';
 import { qflow } from '@qflow/targets';
 import { runOnce } from '../detection/run.ts';
 import { drawnBy, simulatedExperiments } from '../simulated-experiments.ts';

@@ -157,7 +157,9 @@ export class FailureInjector {
   async #attempt(injection: Injection, signal: AbortSignal, waits?: Waits): Promise<void> {
     const { cluster } = this.#options;
     const { entry } = injection.opportunity;
-    if (entry.onLog !== undefined) injection.loggedBy = await awaitLogLine(cluster, entry.onLog, signal);
+    if (entry.onLog !== undefined) {
+      injection.loggedBy = await awaitLogLine(cluster, entry.onLog, signal, (node) => this.#victims.isFree(node));
+    }
     const orWithinMs = 'when' in entry.starts ? entry.starts.orWithinMs : undefined;
     const tries =
       'when' in entry.starts && orWithinMs === undefined ? triesOf(entry.starts.when, entry.fault.nodes) : 1;

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import type { Cluster } from '../../cluster/cluster.ts';
+import { matchesLine } from '../../cluster/log-lines.ts';
 import { clusterNodesOf } from '../../cluster/services.ts';
-import { awaitLogLine, matchesLine, preferring } from './log-trigger.ts';
+import { awaitLogLine, preferring } from './log-trigger.ts';
 
 const nodes = clusterNodesOf({}, 2);
 

@@ -1,47 +1,24 @@
-import { bounded } from '../../cluster/bounded.ts';
 import type { Cluster, ClusterNode } from '../../cluster/cluster.ts';
+import { nextToLog } from '../../cluster/log-lines.ts';
 import { type NodeSelection, serviceNamedBy } from '../../cluster/selection.ts';
 import { serviceIn } from '../../cluster/services.ts';
 import type { LogTrigger } from '../../experiment/timeline.ts';
 
-const POLL_MS = 5;
-const READ_WITHIN_MS = 10_000;
-
-/** Whether the line contains the pattern. Not a regular expression, whose time could not be bounded. */
-export function matchesLine(pattern: string, line: string): boolean {
-  let from = 0;
-  return pattern.split('*').every((part) => {
-    const found = line.indexOf(part, from);
-    from = found + part.length;
-    return found >= 0;
-  });
-}
-
-/** Resolves with the next node that logs the line, or with none where the fault comes anyway. @throws Error if the line is late */
+/**
+ * Resolves with the next node that logs the line, or with none where the fault comes anyway.
+ * @param isFree whether no other fault holds the node
+ * @throws Error if the line is late
+ */
 export async function awaitLogLine(
   cluster: Pick<Cluster, 'nodes' | 'clock' | 'logs'>,
-  { pattern, withinMs, injectsAnyway }: LogTrigger,
+  { pattern, withinMs, injectsAnyway, isOfVictim }: LogTrigger,
   signal: AbortSignal,
+  isFree: (node: ClusterNode) => boolean = () => true,
 ): Promise<ClusterNode | undefined> {
-  const { clock, nodes } = cluster;
   if (cluster.logs === undefined && !injectsAnyway) throw new Error('this environment shows no log of the nodes');
-  const read = (node: ClusterNode, sinceNs: number) =>
-    bounded(clock, READ_WITHIN_MS, 'reading a log', async () => cluster.logs?.(node, sinceNs) ?? []);
-  // A line in a file is dated when it is first read, so an older one would count as new.
-  await Promise.all(nodes.map((node) => read(node, clock.nowNs())));
-  const startNs = clock.nowNs();
-  const cursors = nodes.map(() => startNs);
-  while (clock.nowNs() < startNs + withinMs * 1e6) {
-    await clock.sleep(POLL_MS, signal);
-    const logs = await Promise.all(nodes.map((node, index) => read(node, cursors[index]!)));
-    for (const [index, lines] of logs.entries()) {
-      if (lines.some(({ timeNs, text }) => timeNs >= startNs && matchesLine(pattern, text))) return nodes[index];
-      // The last line is read again, since it may be incomplete.
-      cursors[index] = Math.max(cursors[index]!, lines.at(-1)?.timeNs ?? 0);
-    }
-  }
-  if (injectsAnyway) return undefined;
-  throw new Error(`no node logged "${pattern}" within ${withinMs} ms`);
+  const node = await nextToLog(cluster, { pattern, withinMs, signal, ...(isOfVictim && { counts: isFree }) });
+  if (node === undefined && !injectsAnyway) throw new Error(`no node logged "${pattern}" within ${withinMs} ms`);
+  return node;
 }
 
 /** Where any one node of its service would do, the node that logged the line is the victim. */

@@ -74,6 +74,10 @@ export class Victims {
     return admitted;
   }
 
+  isFree({ name }: ClusterNode): boolean {
+    return !this.#harmed.has(name);
+  }
+
   /** Until they are seen harmed, or back, nobody else harms them: they could not get there, or not tell. */
   awaits(injection: Injection, isBegun: boolean): void {
     if (!isBegun) this.#armed.delete(injection);

@@ -32,6 +32,7 @@ export const rehearsesFinalReads = ({ experiment: { terms, workload }, cluster }
   terms?.promises !== undefined &&
   workload.settle === undefined &&
   (terms.promises.consistency === 'eventual' ||
+    workload.converges === true ||
     (cluster.fingerprint === undefined && ['set', 'register'].includes(workload.name)));
 
 /**
@@ -41,9 +42,14 @@ export const rehearsesFinalReads = ({ experiment: { terms, workload }, cluster }
 export async function convergence(stage: Stage, deadlineNs: number, removalNs: number): Promise<Convergence> {
   const { history, cluster, experiment } = stage;
   const { consistency, withinMs } = experiment.terms?.promises ?? {};
-  const isEventual = consistency === 'eventual';
+  const { converges = false } = experiment.workload;
+  const isEventual = consistency === 'eventual' || converges;
   const notBeforeNs = isEventual || withinMs !== undefined ? deadlineNs : cluster.clock.nowNs();
-  const checkers = [noLostWrites(), noLostElements(), ...(isEventual ? [eventuallyConsistent()] : [])];
+  const checkers = converges
+    ? experiment.checks.filter(({ category }) => category === 'safety' || category === 'durability')
+    : [noLostWrites(), noLostElements(), ...(isEventual ? [eventuallyConsistent()] : [])];
+  // A violation that is there before the reads has nothing to do with lag, and no wait would end it.
+  const pending = converges ? checkers.filter((one) => one.check(history.soFar()).verdict !== 'fail') : checkers;
   let passes = 0;
   let readAtNs = 0;
   let lagMs = 0;
@@ -57,11 +63,13 @@ export async function convergence(stage: Stage, deadlineNs: number, removalNs: n
     const events = history
       .soFar()
       .events.toSpliced(index, 0, { type: 'phase', phase: FINAL_READS, index, time: readAtNs });
-    const [failure] = checkers.map((one) => one.check({ events })).filter((found) => found.verdict === 'fail');
+    const [failure] = pending.map((one) => one.check({ events })).filter((found) => found.verdict === 'fail');
     missing = failure?.reason;
     if (failure === undefined) return { open: 0, states: [] };
-    lagMs = Math.max(lagMs, (readAtNs - Math.max(removalNs, oldestMissingNs({ events }))) / 1e6);
-    return lookAt({ events });
+    const sinceNs = converges ? removalNs : Math.max(removalNs, oldestMissingNs({ events }));
+    lagMs = Math.max(lagMs, (readAtNs - sinceNs) / 1e6);
+    const { open, states, ...queued } = lookAt({ events });
+    return { open, states, ...(!converges && queued) };
   });
   if (state === 'moving') {
     throw new Error(

@@ -11,6 +11,7 @@ import { ownLabels } from '../../system/labels.ts';
 import { type NodePlace, placesFor, unclaimedPorts } from '../../system/place.ts';
 import { type NeededProgram, whyMissing } from '../../system/program.ts';
 import { WrongSetting } from '../../system/wrong-setting.ts';
+import { formationKeysIn } from '../formation/schema.ts';
 import type { WrittenSystem } from '../schema.ts';
 import { addressOf } from './external.ts';
 import { withTemplates } from './files.ts';
@@ -27,7 +28,9 @@ const isApplication = (description: WrittenSystem): boolean =>
 export const needsServicesHosting = (description: WrittenSystem): boolean =>
   (description.start ?? description.tests) !== undefined &&
   description.upgrade === undefined &&
-  (isApplication(description) || (description.before ?? description.files ?? description.stopSignal) !== undefined);
+  (isApplication(description) ||
+    formationKeysIn(description).length > 0 ||
+    (description.before ?? description.files ?? description.stopSignal) !== undefined);
 
 /** Hosts a server with its dependencies and workers as processes of this machine. */
 export function servicesHosting(written: WrittenSystem, directory: string): Hosting {
@@ -39,7 +42,8 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
   const services = isApplication(description) ? topology : undefined;
   const byIndex = clusterNodesOf({ services: topology }, 0).map(({ service }) => definitions.get(service!)!);
   const servers = topology[0]!;
-  const hasPeers = servers.nodes.length > 1 && textsOf(byIndex[0]!).some(tellsPeers);
+  const hasPeers =
+    servers.nodes.length > 1 && (textsOf(byIndex[0]!).some(tellsPeers) || formationKeysIn(description).length > 0);
   const timeouts = byIndex.map((one) => startTimeoutOf(one, description));
   const program = programsOf(description, directory).find((needed) => whyMissing(needed) !== null);
   let places: readonly NodePlace[] = [];
@@ -84,10 +88,11 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
       services,
       size: byIndex.length,
       tolerance: () => servers.tolerance,
-      offers: offersOf({ mayLoseDisk: false }),
+      offers: offersOf({ mayLoseDisk: description.mayLoseDisk === true }),
       refuses: refusalsOf(topology),
       startsWithinMs: Math.max(...timeouts),
       isStartTimeoutDefault: [description, ...byIndex].every((one) => 'url' in one || one.startsWithin === undefined),
+      ...(hasPeers && !description.ipv6 && { hasPeers: true }),
       ...(hasPeers || services === undefined ? { dialsDirectly: true } : {}),
       // A network namespace has no route to a server outside it.
       ...(tests || outside.some(calleeOf) || topology.some(({ external }) => external)
@@ -154,8 +159,9 @@ function programsOf(description: WrittenSystem, base: string): readonly NeededPr
     if ('preset' in service) return [{ ...programOf(service), ...saidIn }];
     const [program] = (name === SERVER && description.tests?.run[0]) || service.start;
     if (program === undefined) return [];
-    // `before` may build the program.
-    const isKnownLater = 'PATH' in service.env || (before !== undefined && program.includes('/'));
+    // `before` or `prepare` may build the program.
+    const isKnownLater =
+      'PATH' in service.env || ((before ?? description.prepare) !== undefined && program.includes('/'));
     return isKnownLater ? [] : [{ name: program, directory: resolve(base, service.directory ?? '.'), ...saidIn }];
   });
   if ('PATH' in env) return ofServices;

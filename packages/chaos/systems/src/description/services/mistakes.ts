@@ -2,6 +2,7 @@ import { CLIENTS } from '@qflow/core';
 import { placeholders, tellsWhereToListen, unknownIn } from '../../http/placeholders.ts';
 import { presets } from '../../presets/catalogue.ts';
 import { databasePartsOf } from '../../system/database-url.ts';
+import { formationPlaceholders, formationTexts } from '../formation/schema.ts';
 import { protocolOf } from './external.ts';
 import { hasFiles } from './files.ts';
 import { referencesIn, withoutForeignBraces } from './references.ts';
@@ -27,15 +28,26 @@ export function mistakeInProcesses(description: Processes): Mistake | undefined 
     mistakeBesideTests(description) ??
     inNames(description)[0] ??
     inOutside(description)[0] ??
+    inPeerArguments(description) ??
     inPlaceholders(description)[0];
   // Ports and addresses may stand in templates, which the hosting reads.
   if (hasFiles(description) && description.templates === undefined) return mistake;
   return mistake ?? inServices(description)[0] ?? inServer(description);
 }
 
+function inPeerArguments({ start = [], peer, env }: Processes): Mistake | undefined {
+  if (peer === undefined) return undefined;
+  const isInWord = (word: string): boolean => word.includes('{peer-args}') && word !== '{peer-args}';
+  const message = '{peer-args} stands for several words of a command, so it has to be a word of its own';
+  if (start.some(isInWord)) return { path: ['start'], message };
+  const [name] = Object.entries(env).find(([, value]) => value.includes('{peer-args}')) ?? [];
+  return name === undefined ? undefined : { path: ['env', name], message };
+}
+
 function inServer(description: Processes): Mistake | undefined {
   const { nodes, start, port } = description;
-  const hasPort = port !== undefined || textsOf(definitionsOf(description).get(SERVER)!).some(tellsWhereToListen);
+  const texts = [...textsOf(definitionsOf(description).get(SERVER)!), ...(description.initialize?.flat() ?? [])];
+  const hasPort = port !== undefined || texts.some(tellsWhereToListen);
   const message =
     'must tell each node where to listen: put {port} or {address} in it, or in "env"; or say which port it always takes, as in "port: 8080"';
   return hasPort || start === undefined || typeof nodes !== 'number' ? undefined : { path: ['start'], message };
@@ -76,9 +88,14 @@ function inOutside({ outside, services = {} }: Processes): readonly Mistake[] {
 function inPlaceholders(description: Processes): readonly Mistake[] {
   const { nodes, services } = description;
   const names = services === undefined ? [] : [...Object.keys(services), SERVER];
-  const known = [...names.map((name) => `{${name}}`), ...Object.keys(placeholders)];
+  const known = [
+    ...names.map((name) => `{${name}}`),
+    ...Object.keys(placeholders),
+    ...formationPlaceholders(description),
+  ];
   const texts = [
     ...placedTexts([], description),
+    ...formationTexts(description),
     ...Object.entries(description.commands ?? {}).map(
       ([name, words]): PlacedText => ({ path: ['commands', name], text: words.join(' ') }),
     ),
@@ -88,7 +105,7 @@ function inPlaceholders(description: Processes): readonly Mistake[] {
       'start' in one ? placedTexts(['services', name], one) : [],
     ),
   ];
-  return texts.flatMap(({ path, text, keepsBraces }) => {
+  return texts.flatMap(({ path, text, keepsBraces }: PlacedText) => {
     const references = services === undefined ? [] : referencesIn(text);
     const hasKnownForm = ({ path: part }: (typeof references)[number]) =>
       [undefined, 'host', 'port', 'jdbc'].includes(part);

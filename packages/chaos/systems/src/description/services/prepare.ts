@@ -19,6 +19,8 @@ import { probe } from '../../presets/ping.ts';
 import type { Command } from '../../presets/preset.ts';
 import { restoreSnapshot, type Snapshot } from '../../presets/snapshot.ts';
 import type { NodePlace } from '../../system/place.ts';
+import { Formation } from '../formation/formation.ts';
+import { formationKeysIn } from '../formation/schema.ts';
 import type { WrittenSystem } from '../schema.ts';
 import { type OpenEgress, openEgress } from './egress.ts';
 import { addressOf, movedTo } from './external.ts';
@@ -82,14 +84,22 @@ export async function prepareServices(
     const { service, place } = nodeOf(name) ?? {};
     return service && 'preset' in service ? presets[service.preset].inboxUrl?.(place!) : undefined;
   };
+  const servers = nodes[0]!.place.nodes.map(({ index }) => nodes[index]!);
+  const formation = new Formation(description, {
+    places: servers.map(({ place }) => place),
+    run,
+    commandOf: (start, { index }) => commandOf({ start, env: description.env }, overLinks(nodes[index]!)),
+  });
   const filler =
     (place: NodePlace, urlOf: (callee: ServiceNode) => string): Fill =>
-    (text) =>
-      withServices(
+    (written) => {
+      const text = place.index < servers.length ? formation.fill(written, place) : written;
+      return withServices(
         filledIn(trafficPort ? text.replaceAll('{traffic.url}', `http://127.0.0.1:${trafficPort}`) : text, place),
         (name) => nodeOf(name) && urlOf(nodeOf(name)!),
         (name, part) => (part === 'data' ? nodeOf(name)?.place.data : inboxOf(name)),
       );
+    };
   const overLinks = ({ place, url }: ServiceNode): Fill =>
     filler(place, (callee) =>
       callee.place.service === place.service ? url : movedTo(callee.url, linkAddress(place.index, callee.place.index)),
@@ -110,6 +120,7 @@ export async function prepareServices(
         await presets[service.preset].initialize?.(place, container?.run ?? run, service.settings, container?.image);
       container?.handOverData();
     }
+    await formation.setUp();
     for (const node of nodes) writeFilesOf(node, overLinks(node));
   };
   const migrated = copy?.migrated;
@@ -171,6 +182,38 @@ export async function prepareServices(
       isWorker,
     };
   };
+
+  /** The command of a server is made anew for each start: the occasion differs, and a peer with a new disk may have a new id. */
+  function memberOf(node: ServiceNode): CommandSpecification {
+    const { place } = node;
+    const service = node.service as CommandService;
+    const commandWith = (extra: readonly string[]) =>
+      processOf({
+        ...node,
+        service: { ...service, start: formation.withPeerArguments([...service.start, ...extra], place) },
+      });
+    let command = commandWith([]);
+    return {
+      ...locationOf(node),
+      ...command,
+      get arguments() {
+        return command.arguments;
+      },
+      get environment() {
+        return command.environment;
+      },
+      async beforeStart() {
+        if (formation.occasions.isWiped(place.index)) {
+          await formation.initialize([place]);
+          writeFilesOf(node, overLinks(node));
+        }
+        command = commandWith(formation.onStart(place));
+      },
+      afterWipe: () => formation.occasions.onWipe(place.index),
+      afterExit: async () => formation.occasions.onExit(place.index),
+    };
+  }
+  const isFormed = formationKeysIn(description).length > 0 || description.mayLoseDisk === true;
 
   const { before = [], env, startsWithin = 0 } = description;
   const server = nodes[0]!;
@@ -251,7 +294,10 @@ export async function prepareServices(
   };
 
   return {
-    command: (index) => ({ ...locationOf(nodes[index]!), ...processOf(nodes[index]!) }),
+    command: (index) =>
+      isFormed && index < servers.length
+        ? memberOf(nodes[index]!)
+        : { ...locationOf(nodes[index]!), ...processOf(nodes[index]!) },
     async observe(node, endpoint, withinMs) {
       const seen = await observe(nodes[node.index]!, endpoint, withinMs);
       if (seen.answered) await containers.of(nodes[node.index]!.place)?.onReady();
@@ -260,6 +306,7 @@ export async function prepareServices(
     setUp: async () => outside?.setRecording(false),
     async close() {
       egress.close?.();
+      formation.close();
       removeAllFiles();
       await containers.close();
     },
@@ -330,7 +377,9 @@ function nodesOf({ description, places }: Deployment): readonly ServiceNode[] {
     if ('url' in service) return { place, service, url: service.url };
     if ('preset' in service) return { place, service, url: presets[service.preset].url(place.port()) };
     // In a namespace, a program that is not told its address listens on loopback, or everywhere.
-    const knowsHost = place.host === '::1' || textsOf(service).some(tellsHost);
+    const knowsHost =
+      place.host === '::1' ||
+      [...textsOf(service), ...(name === SERVER ? (description.initialize?.flat() ?? []) : [])].some(tellsHost);
     const scheme = name === SERVER && description.tls !== undefined ? 'https' : 'http';
     return { place, service, url: `${scheme}://${knowsHost ? place.address() : `127.0.0.1:${place.port()}`}` };
   });

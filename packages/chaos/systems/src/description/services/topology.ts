@@ -1,6 +1,7 @@
 import type { Service } from '@qflow/core';
 import { hasStandIn, type Rule } from '@qflow/outside';
 import { presets } from '../../presets/catalogue.ts';
+import { type FormationKeys, formationTexts } from '../formation/schema.ts';
 import { keepsData, protocolOf } from './external.ts';
 import { referencesIn, withoutForeignBraces } from './references.ts';
 import type { CommandService, WrittenService } from './schema.ts';
@@ -15,7 +16,7 @@ export const OUTSIDE = 'outside';
 const standIn: CommandService = { start: [], env: {} };
 
 /** The keys of a description that say which processes run. */
-export interface Processes extends Omit<CommandService, 'start'> {
+export interface Processes extends Omit<CommandService, 'start'>, FormationKeys {
   readonly nodes: number | readonly { readonly start?: readonly string[] | undefined }[];
   readonly start?: readonly string[] | undefined;
   readonly upgrade?: readonly string[] | undefined;
@@ -72,6 +73,7 @@ export function topologyOf(description: Processes): readonly Service[] {
     texts.flatMap(referencesIn).some((one) => one.name === name && one.path !== 'data');
   const isOfTests = (service: WrittenService): boolean => description.tests !== undefined && 'preset' in service;
   const ofCommands = Object.values(description.commands ?? {}).flat();
+  const isInitialized = formationTexts(description).some(({ text }) => text.includes('{data}'));
   const routed = (description.outside ?? []).map(calleeOf);
 
   return definitions.map(([name, service]): Service => {
@@ -100,7 +102,10 @@ export function topologyOf(description: Processes): readonly Service[] {
       text.includes(`{${name}.data}`),
     );
     const hasData =
-      ('preset' in service && keepsData(presets[service.preset].url(1))) || isShared || usesFolder(service);
+      ('preset' in service && keepsData(presets[service.preset].url(1))) ||
+      isShared ||
+      usesFolder(service) ||
+      (name === SERVER && isInitialized);
     if (name === SERVER) {
       const count = Number(nodes);
       const servers = count === 1 ? [name] : Array.from({ length: count }, (_, index) => `${name}-${index + 1}`);

@@ -17,7 +17,7 @@ import {
   set,
   type Target,
 } from '@qflow/core';
-import { loadsOf } from '../loads.ts';
+import { loads } from '@qflow/suites';
 import { noAlteredElements, syncsItsData } from './checks.ts';
 
 type Subject = Pick<Target, 'name' | 'workloads' | 'size' | 'services' | 'promises'>;
@@ -124,7 +124,7 @@ function experimentOf(asked: Question, target: Subject, service: Service | undef
 export function loadFor(target: Subject): Pick<Experiment, 'workload' | 'checks'> {
   const elements = { workload: set({ ratePerSecond: 50 }), checks: [noAlteredElements(), noLostElements()] };
   if (target.workloads.includes('set')) return elements;
-  if (!target.workloads.includes('register')) return loadsOf(target)[0] ?? elements;
+  if (!target.workloads.includes('register')) return loads.loadsOf(target)[0] ?? elements;
   return {
     workload: register({ keys: 50, ratePerSecond: 40 }),
     checks: [noLostWrites(), linearizable({ budget: { steps: 10e6 } })],

@@ -9,8 +9,7 @@ import {
   operations,
   pass,
 } from '@qflow/checkers';
-import { nodeOf } from '../operation-lines.ts';
-import { type Delivery, deliveryLogsOf, unreadNodes } from './deliveries.ts';
+import { type Delivery, deliveryLogsOf, nodeOf, unreadNodes } from '@qflow/suites';
 
 /**
  * A node's clock never goes back, also not over a restart. One whose disk was emptied begins anew. Reads operations

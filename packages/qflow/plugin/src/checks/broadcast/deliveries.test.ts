@@ -1,8 +1,8 @@
 import { causalOrder, deliveredToAll, FINAL_READS } from '@qflow/checkers';
+import { asRead } from '@qflow/suites';
 import { type At, end, faultEvent, historyAt, invoke, phase } from '@qflow/testkit';
 import { describe, expect, test } from 'vitest';
 import { clocksMatchCauses } from './clocks-match-causes.ts';
-import { asRead } from './deliveries.ts';
 
 const processes = { n1: 1, n2: 2 };
 type Node = keyof typeof processes;

@@ -1,8 +1,8 @@
 import type { Json } from '@qflow/checkers';
+import { deliveredInTime } from '@qflow/suites';
 import { type At, end, faultEvent, historyAt, invoke, phase, said } from '@qflow/testkit';
 import { expect, test } from 'vitest';
 import { carriesLittle } from './carries-little.ts';
-import { deliveredInTime } from './delivered-in-time.ts';
 
 const inOrder = (events: readonly At[]) => historyAt(...events.toSorted(([one], [other]) => one - other));
 

@@ -1,10 +1,8 @@
 import { FINAL_READS } from '@qflow/checkers';
+import { documentsMerged, replacedForGood, servesDocumentsApart } from '@qflow/suites';
 import { type At, end, faultEvent, historyAt, invoke, phase } from '@qflow/testkit';
 import { describe, expect, test } from 'vitest';
 import { ledgerNeedsQuorum } from '../consensus/ledger-needs-quorum.ts';
-import { documentsMerged } from './documents-merged.ts';
-import { replacedForGood } from './replaced-for-good.ts';
-import { servesDocumentsApart } from './serves-documents-apart.ts';
 
 const added = (
   atMs: number,

@@ -1,5 +1,5 @@
 import { type Checker, fail, inconclusive, linesOf, operations, pass } from '@qflow/checkers';
-import { mayBeGone } from '../emptied-disks.ts';
+import { mayBeGone } from '@qflow/suites';
 
 /** Reads operations `add`, `remove` and `entries`, and the fault events that empty a disk. */
 export function readsOwnWrites(): Checker {

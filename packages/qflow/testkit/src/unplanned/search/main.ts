@@ -1,7 +1,6 @@
 import { type Candidate, draw, Search, settingsSchema, worldsOfCorpus } from '@qflow/core';
 import { createRandom } from '@qflow/environments';
-import { qflowRegistry as registry } from '@qflow/plugin';
-import { anythingAtOnce } from '@qflow/suites';
+import { anythingAtOnce, qflowRegistry as registry } from '@qflow/plugin';
 import { qflow } from '@qflow/targets';
 import { bugsNamed, countIn } from '../arguments.ts';
 import { type Effect, keyOf } from '../effects.ts';

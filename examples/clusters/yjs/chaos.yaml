@@ -1,0 +1,17 @@
+# Three replicas of a Yjs document, behind server.mjs.
+target:
+  name: yjs
+  nodes: 3
+  start: node server.mjs {port} {data}/updates {peer-urls}
+
+  document:
+    insert: POST /entries/{key} {value}
+    entries: GET /entries/{key}
+    rename: PUT /title/{key} {value}
+    title: GET /title/{key}
+  events:
+    publish: POST /events {value}
+    deliveries: GET /events
+
+  # All replicas have one order of the entries. Yjs applies the changes of each replica in their order.
+  promises: { ordered: true, broadcast: fifo, within: 10s }
