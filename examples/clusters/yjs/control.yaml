@@ -15,5 +15,5 @@ target:
     deliveries: GET /events
 
   # All replicas have one order of the entries. Yjs applies the changes of each replica in their order.
-  promises: { ordered: true, broadcast: fifo, within: 10s }
+  promises: { consistency: eventual, ordered: true, broadcast: fifo, within: 10s }
 experiments: [network/healing-and-reconciliation]

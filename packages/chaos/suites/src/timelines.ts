@@ -1,4 +1,4 @@
-import { at, crash, type Experiment, type Fault, partition, pause, restart, type Subject, seconds } from '@qflow/core';
+import { at, crash, type Experiment, type Fault, latency, partition, pause, restart, type Subject, seconds } from '@qflow/core';
 
 export type Faults = Pick<Experiment, 'harmMs' | 'timeline' | 'beyondTolerance' | 'notPromised' | 'missingKey'>;
 
@@ -23,16 +23,18 @@ export const briefPause: Faults = {
   timeline: [at(seconds(1), pause({ nodes: { role: 'any', count: 1 } }), { lastsMs: 100 })],
 };
 
-const STEP_MS = seconds(3);
+const STEP_MS = seconds(2);
 
 /**
- * Injects a fault into the node that logs a step of the consensus, once for each step that the target names. Many protocols log their steps
- * only in an election, so the leader is restarted first.
+ * Injects a fault into the node that logs a step of the consensus, once for each step that the target names.
+ *
+ * Many protocols log their steps only in an election, so the leader is restarted to provoke one. A fault follows its line by some tens of
+ * milliseconds, and an election on one machine takes fewer. So the links are slow meanwhile, which makes each step last a round trip.
  */
 export function atStepsOfConsensus(
-  { name, logLines, promises, tolerance }: Subject,
+  { name, logLines, promises, nodes }: Subject,
   fault: Fault,
-  options: { readonly lastsMs: number; readonly outlastsFailover?: true },
+  lastsMs: number,
 ): Partial<Faults> {
   const lines = logLines?.consensus ?? [];
   if (lines.length === 0) {
@@ -42,12 +44,14 @@ export function atStepsOfConsensus(
     };
   }
   const withinMs = (promises?.failoverMs ?? seconds(20)) + seconds(10);
+  const slowLinks = latency({ nodes: 'all', delayMs: 50 });
   return {
     harmMs: lines.length * STEP_MS,
-    beyondTolerance: { nodes: Math.max(2, tolerance), why: 'a node fails while the former leader still restarts' },
+    beyondTolerance: { nodes, why: 'a node fails while the former leader still restarts' },
     timeline: lines.flatMap((pattern, step) => [
-      at(step * STEP_MS + 200, restart(leader), { lastsMs: 100, isAuxiliary: true }),
-      at(step * STEP_MS + 200, fault, { ...options, onLog: { pattern, withinMs, isOfVictim: true } }),
+      at(step * STEP_MS, slowLinks, { lastsMs: seconds(1), ifPossible: true, isAuxiliary: true }),
+      at(step * STEP_MS + 100, fault, { lastsMs, onLog: { pattern, withinMs, isOfVictim: true } }),
+      at(step * STEP_MS + 200, restart(leader), { lastsMs: 100, outlastsFailover: true, isAuxiliary: true }),
     ]),
   };
 }

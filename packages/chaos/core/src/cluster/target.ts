@@ -79,7 +79,9 @@ interface PreflightRequest extends Pick<Terms, 'promises'> {
     readonly name: string;
     readonly options?: Readonly<Record<string, Json>>;
     readonly timeoutMs: number;
+    readonly converges?: boolean;
     probe(name: string): PlannedOperation;
+    finalReads?(): readonly PlannedOperation[];
   };
   /** `run` verifies the needs that all experiments share; `experiment` all needs of this workload. */
   readonly scope: 'run' | 'experiment';

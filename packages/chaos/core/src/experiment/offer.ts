@@ -115,6 +115,8 @@ function whyNotUnasked(entry: TimelineEntry, place: Place): Obstacle | null {
   if (fallback === undefined) return null;
   const obstacle = whyNotOffered({ timeline: [{ starts: entry.starts, fault: fallback }] }, place);
   if (obstacle?.kind === 'target') return obstacle;
+  const key = entry.fault.needs.map((need) => place.target.keys?.[need]).find((one) => one !== undefined);
+  if (key !== undefined) return Obstacle.ofTarget(`Target "${place.target.name}" does not promise to survive it.`, key);
   const unasked = `This experiment does not inject "${fallback.name}" into target "${place.target.name}" unasked.`;
   const written = obstacle === null ? 'can.' : `can, but not here. ${obstacle.reason}`;
   return new Obstacle('target', `${unasked} An experiment that you write ${written}`);

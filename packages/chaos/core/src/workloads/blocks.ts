@@ -85,7 +85,7 @@ export function blocks(options: BlocksOptions = {}): Workload {
         return grows || random.unit() < given.readShare ? fetch(key) : keep(key);
       };
     },
-    probe: registers?.probe ?? ((name) => keep(keyOf(`-probe-${name}`))),
-    finalReads: () => [...(registers?.finalReads() ?? []), ...keys.map(fetch)],
+    probe: registers?.probe ?? (() => keep(first[0]!)),
+    finalReads: () => [...(registers?.finalReads() ?? []), ...[...new Set([first[0]!, ...keys])].map(fetch)],
   };
 }

@@ -18,11 +18,14 @@ import { mayBeGone } from './emptied-disks.ts';
  * new title, and `title`, and the fault events of a `partition`, on both sides of which one document has to have been
  * renamed.
  */
-export function replacedForGood(): Checker {
+export function replacedForGood(onlyInTheEnd = false): Checker {
   return {
     name: 'replaced-for-good',
     meaning: 'A value that an acknowledged change has replaced never comes back.',
     category: 'safety',
+    promise: 'consistency',
+    // Eventual consistency promises nothing of a replica to which changes are still on their way.
+    relaxedTo: ({ consistency }) => replacedForGood(consistency === 'eventual'),
     advice:
       'An older value won a conflict. Check the rule of conflict resolution: a change has to replace all that its node had seen, whatever the wall clocks say.',
 
@@ -34,6 +37,7 @@ export function replacedForGood(): Checker {
 
       for (const read of reads) {
         const isFinal = read.phase === FINAL_READS;
+        if (onlyInTheEnd && !isFinal) continue;
         // Others may not have heard of it yet, before the end.
         const known = acknowledged.filter(({ key, completion }) => {
           const isHere = completion!.node === read.completion!.node && completion!.index < read.invocation.index;
@@ -45,7 +49,8 @@ export function replacedForGood(): Checker {
         const where = `${read.completion!.node} shows ${JSON.stringify(read.result)} as the title of ${read.key}`;
         const isNamed = known.some((rename) => !mayBeGone(history, rename));
         if (shown === undefined && (read.result !== null || isNamed)) {
-          return fail(`${where}, which nobody gave it`, linesOf(read));
+          const why = read.result === null ? 'although it had acknowledged one' : 'which nobody gave it';
+          return fail(`${where}, ${why}`, linesOf(read));
         }
         // A node that has lost its disk since may have lost the later title, or given it before it had the earlier one again.
         const isKept = shown !== undefined && !mayBeGone(history, shown);

@@ -21,9 +21,5 @@ export const partitionDuringConsensus = experiment({
   ],
   answeredBy: ['linearizable', 'no-lost-writes'],
 
-  fittedTo: (target) =>
-    atStepsOfConsensus(target, partition({ nodes: { role: 'any', count: 1 } }), {
-      lastsMs: seconds(1.2),
-      outlastsFailover: true,
-    }),
+  fittedTo: (target) => atStepsOfConsensus(target, partition({ nodes: { role: 'any', count: 1 } }), seconds(1.2)),
 });

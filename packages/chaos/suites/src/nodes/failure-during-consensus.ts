@@ -22,5 +22,5 @@ export const failureDuringConsensus = experiment({
   answeredBy: ['linearizable', 'no-lost-writes'],
 
   // Back at once: a node that has forgotten its vote would cast another in the same election.
-  fittedTo: (target) => atStepsOfConsensus(target, restart({ nodes: { role: 'any', count: 1 } }), { lastsMs: 100 }),
+  fittedTo: (target) => atStepsOfConsensus(target, restart({ nodes: { role: 'any', count: 1 } }), 100),
 });

@@ -4,7 +4,7 @@ import type { Outcome } from '@qflow/core';
 import { elementOrMisplaced } from '../system/misplaced.ts';
 
 /** How many elements are read at a time. */
-const WIDTH = 16;
+const WIDTH = 32;
 const backoff = { firstMs: 25, longestMs: 1_000 };
 
 /** Sets in a system that knows only single values: each element is written under a key of its own. Shared by all clients. */

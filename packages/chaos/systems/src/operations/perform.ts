@@ -139,7 +139,7 @@ async function resultOf<Connection>(
       return context.hashes.get(key)!;
     case 'get': {
       const hash = context.hashes.get(key);
-      if (hash === undefined) return undefined;
+      if (hash === undefined) return null;
       const content = textOf(name, await system.get(connection, hash));
       return content === null ? null : content === contentOf(key, context) ? 'right' : 'wrong';
     }

@@ -134,9 +134,30 @@ interface Failure {
  * system would look like data loss. Resolves with the reason why they cannot, or null.
  */
 export async function readBack(preflight: Preflight): Promise<string | null> {
+  if (preflight.workload.converges === true) return preflight.scope === 'run' ? readProbeBack(preflight) : null;
   if (!['register', 'set'].includes(preflight.workload.name)) return null;
   // Fresh keys each time: a write with an unknown outcome may still arrive.
   return lastReason(preflight, () => firstFailure(stepsFor(preflight, randomBytes(2).toString('hex')), preflight));
+}
+
+/** Only the trial does this, since the checks of an experiment would not know who wrote the probe. */
+async function readProbeBack(preflight: Preflight): Promise<string | null> {
+  const { workload, promises } = preflight;
+  const [read] = workload.finalReads?.().filter(({ f }) => f !== 'read') ?? [];
+  const probe = workload.probe('read-back');
+  if (read === undefined || probe.f === 'write') return null;
+  const written = await send(probe, preflight);
+  if (written.type !== 'ok') return `"${probe.f}" was not acknowledged: ${written.transcript ?? written.error}`;
+  // An event comes with its place, and content is compared by the client.
+  const showsProbe = (outcome: Outcome): boolean =>
+    outcome.type === 'ok' && [outcome.value].flat().some((one) => [probe.value, 'right'].includes(Object(one).id ?? one));
+  const last = await retry(
+    { ...preflight, withinMs: promises?.withinMs ?? visibleWithinMs.eventual },
+    () => send(read, preflight),
+    (outcome) => (showsProbe(outcome) || progressOf(outcome) === 'rejected' ? 'final' : 'stale'),
+  );
+  const steps = [show(probe, written), show(read, last)];
+  return showsProbe(last) ? null : `a written value was not read back: ${steps.join(', then ')}`;
 }
 
 function stepsFor({ workload, scope }: Preflight, mark: string): readonly Step[] {
@@ -243,7 +264,7 @@ async function send(
   }
 }
 
-function show({ f, key }: Step, outcome: Transcribed): string {
+function show({ f, key = 'a value' }: PlannedOperation, outcome: Transcribed): string {
   if (outcome.transcript !== undefined) return outcome.transcript;
   if (outcome.type !== 'ok') return `${f} of ${key} failed: ${outcome.error}`;
   return `${f} of ${key} returned ${JSON.stringify(outcome.value ?? null).slice(0, 80)}`;

@@ -50,6 +50,8 @@ export async function convergence(stage: Stage, deadlineNs: number, removalNs: n
     : [noLostWrites(), noLostElements(), ...(isEventual ? [eventuallyConsistent()] : [])];
   // A violation that is there before the reads has nothing to do with lag, and no wait would end it.
   const pending = converges ? checkers.filter((one) => one.check(history.soFar()).verdict !== 'fail') : checkers;
+  // A set may take a request for each element. Where no replica may lag, one node shows whether a queue is still at work.
+  const asked = serversOf(cluster).slice(0, isEventual || experiment.workload.name !== 'set' ? undefined : 1);
   let passes = 0;
   let readAtNs = 0;
   let lagMs = 0;
@@ -59,7 +61,7 @@ export async function convergence(stage: Stage, deadlineNs: number, removalNs: n
     passes += 1;
     readAtNs = cluster.clock.nowNs();
     const index = history.soFar().events.length;
-    await readAll(stage, experiment.workload.finalReads());
+    await readAll(stage, experiment.workload.finalReads(), asked);
     const events = history
       .soFar()
       .events.toSpliced(index, 0, { type: 'phase', phase: FINAL_READS, index, time: readAtNs });
