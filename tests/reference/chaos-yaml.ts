@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
 import { parse } from 'yaml';
 import { schemaText } from '../../packages/chaos/runner/src/configuration/json-schema.ts';
 import { code, page, table } from './markdown.ts';
@@ -16,6 +17,7 @@ interface Shape {
 }
 
 const TOP = 'Top level';
+const STEP = 'target.slow';
 const typeWords: Readonly<Record<string, string>> = { string: 'text', array: 'list', object: 'map' };
 const meanings: Record<string, Record<string, string>> = parse(
   readFileSync(new URL('keys.yaml', import.meta.url), 'utf8'),
@@ -61,7 +63,9 @@ function sections(): readonly string[] {
   const homeOf = (row: readonly string[]): string =>
     all.find(({ rows }) => rows.some((other) => other.join() === row.join()))!.name;
 
-  return all.flatMap(({ name, rows }) => [
+  // The steps of all operations have the keys of `slow`, where they are printed once.
+  const printed = all.filter(({ name }) => name === STEP || !isDeepStrictEqual(meanings[name], meanings[STEP]));
+  return printed.flatMap(({ name, rows }) => [
     `## ${name}`,
     ...[...new Set(rows.map(homeOf))].map((home) => {
       const ofHome = rows.filter((row) => homeOf(row) === home);

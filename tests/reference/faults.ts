@@ -1,4 +1,5 @@
 import { faultCatalogue } from '@qflow/plugin';
+import { slowRequests, slowRequestsSchema } from '@qflow/suites';
 import * as z from 'zod';
 import { code, table } from './markdown.ts';
 import { makersIn } from './summaries.ts';
@@ -17,8 +18,11 @@ interface Shape {
 const common = ['kind', 'nodes', 'shape', 'way', 'intensity'];
 
 export function faultsTable(): string {
-  const makers = ['chaos/core/src/faults', 'qflow/plugin/src/faults'].flatMap((folder) => makersIn(folder, 'Fault'));
-  const rows = Object.entries(faultCatalogue).map(([kind, { schema, make }]) => {
+  const makers = ['chaos/core/src/faults', 'chaos/suites/src', 'qflow/plugin/src/faults'].flatMap((folder) =>
+    makersIn(folder, 'Fault'),
+  );
+  const all = { ...faultCatalogue, 'slow-requests': { schema: slowRequestsSchema, make: slowRequests } };
+  const rows = Object.entries(all).map(([kind, { schema, make }]) => {
     const summary = makers.find(({ maker }) => maker === make.name)?.summary ?? `(nothing is said above ${make.name})`;
     return [code(kind), summary, optionsOf(schema)];
   });

@@ -77,7 +77,23 @@ target:
   allowOutsideCalls: Consent that the run repeats real outside calls. With `outside`, it covers only Unix sockets, and the programs that nothing can guard on this machine.
   readState: Services that the run has not started, and whose data `races` and `calls` may read.
   cas: A store's request that sets `{value}` only where `{expected}` is.
-  mismatch: Text in the response to `cas` which means that another value was there.
+  mismatch: Text in a response which means that a `cas` met another value, a lock is taken, or a transaction met a conflict.
+  lock: The requests of [a lock with a lease](workloads.md#locks).
+  transaction: The requests of [a transaction](workloads.md#transactions).
+  queue: The requests of [a queue](workloads.md#queues).
+  counter: The requests of [a counter](workloads.md#counters-and-ids).
+  ids: The requests of [a generator of ids](workloads.md#counters-and-ids).
+  events: The requests of [a broadcast](workloads.md#events).
+  document: The requests of [a replicated document](workloads.md#documents).
+  content: The requests of [content by its hash](workloads.md#content).
+  slow: A [request that occupies a worker](workloads.md#a-slow-request) for a second or more.
+  peer: "[How one peer is written](../stores.md#form-a-cluster) in `{peers}`, `{nodes}`, `{first-node}` and `{peer-args}`."
+  id: A command that prints the `{id}` of a node in its last line.
+  prepare: Commands that run once for the whole cluster, before the first start. `{cluster}` is their folder.
+  initialize: Commands that run for each new disk, before the node starts on it.
+  extraArguments: Words that follow `start` on [some occasions](#targetextraarguments).
+  mayLoseDisk: A node may come back with an empty disk, so built-in experiments wipe nodes.
+  logLines: The [log lines](#targetloglines) at which built-in experiments inject their faults.
   leader: A request whose response tells the leader.
   tolerates: The number of nodes that the system survives losing. Default fewer than half.
   upgrade: The command of the next build, for `nodes/rolling-upgrade`.
@@ -142,6 +158,75 @@ target.login: &step
   headers: Further headers of this step.
   refused: Statuses from 400 to 499, or texts of such a response, that count as success, such as the 409 of a second sign-up.
 target.setup: *step
+target.extraArguments:
+  bootstrap: For the very first start of n1.
+  join: For the first start of the other nodes.
+  newDisk: For a start after a wipe. Default those of `join`.
+  restart: For any other start.
+  afterOutage: After all nodes were down, for the one that stopped last. Default those of `restart`.
+target.logLines:
+  consensus: Texts in the lines that mark the steps of an election or a round. `*` stands for any text.
+  catchUp: Texts in the lines of a node that has begun to fetch the state.
+target.lock:
+  acquire: The requests that take the lock `{key}` for the holder `{value}`, without waiting. The lease is `{lease.ms}` or `{lease.seconds}`.
+  release: The requests that free it. They must leave the lock of a later holder alone.
+  tokenAt: The path of the fencing token in the last response of `acquire`.
+target.transaction:
+  begin: The requests that open a transaction. Without them, a transaction is reads and one conditional batch.
+  read: The request that reads `{key}`. Without `begin`, it defaults to the target's `read`.
+  write: With `begin`, the request that writes `{value}`. Otherwise the JSON for one write of the batch.
+  unchanged: The JSON for the condition that a key is as it was read. It takes `{expected}`, and fields such as `{read.version}`.
+  absent: The JSON for the condition that a key is still missing.
+  commit: The request that commits. A batch has `{conditions}` and `{writes}` in it.
+  rollback: The requests that end a transaction after a failed step.
+target.queue:
+  enqueue: The requests that add the message `{value}`.
+  dequeue: The requests that take and acknowledge one message.
+  messages: The requests that list all messages in their order.
+target.counter:
+  increment: The requests that add `{value}` to the counter `{key}`.
+  count: The requests that read it.
+  countAt: The path of the sum in that response. Default the whole body.
+target.ids:
+  generate: The requests that make a new id.
+  idAt: The path of the id in that response. Default the whole body.
+target.events:
+  publish: The requests that publish `{value}` at a node.
+  deliveries: The requests that list the events which that node has delivered, the oldest first.
+  clockAt: The path of the Lamport time or vector clock within each listed event.
+target.document:
+  insert: The requests that add the entry `{value}` to the list in the document `{key}`.
+  entries: The requests that show that list.
+  rename: The requests that overwrite one field of the document.
+  title: The requests that show that field.
+target.content:
+  put: The requests that store the content `{value}`.
+  get: The requests that return it, by a field such as `{put.Hash}`.
+target.slow: &ofOperation
+  send: The request of this step. The steps of locks, transactions and the other operations above have the same keys.
+  as: The name by which later steps refer to its response, as in `{session.ID}`.
+  headers: Further headers of this step.
+  upload: The name of a form field. The body is a form with `{value}` as the file of that field.
+target.lock.acquire: *ofOperation
+target.lock.release: *ofOperation
+target.transaction.begin: *ofOperation
+target.transaction.read: *ofOperation
+target.transaction.write: *ofOperation
+target.transaction.rollback: *ofOperation
+target.queue.enqueue: *ofOperation
+target.queue.dequeue: *ofOperation
+target.queue.messages: *ofOperation
+target.counter.increment: *ofOperation
+target.counter.count: *ofOperation
+target.ids.generate: *ofOperation
+target.events.publish: *ofOperation
+target.events.deliveries: *ofOperation
+target.document.insert: *ofOperation
+target.document.entries: *ofOperation
+target.document.rename: *ofOperation
+target.document.title: *ofOperation
+target.content.put: *ofOperation
+target.content.get: *ofOperation
 target.promises:
   within: The longest time from the end of a fault until the system has recovered. Default 10s for an application.
   becomes: *becomes
@@ -153,7 +238,9 @@ target.promises:
   failover: The longest time without service after the leader is lost.
   isolation: The isolation level of transactions. Default `serializable`; for `postgres`, the level of its settings.
   delivery: The guarantee of a queue. Default `at-least-once`.
-  ordered: Messages keep their order.
+  ordered: A queue keeps the order of its messages, and all replicas of a document have one order of its entries.
+  broadcast: The [guarantee for events](workloads.md#events). Default `causal`.
+  logicalClocks: The logical clock of an event is later than those of its causes. `events.clockAt` implies it.
   fencing: The resource behind a lock refuses old tokens.
 target.promises.once: *counted
 target.traffic:

@@ -2,13 +2,13 @@
 target:
   name: kubo
   nodes: 3
-  env: { IPFS_PATH: '{data}', IPFS_TELEMETRY: 'off' }
+  env: { IPFS_PATH: "{data}", IPFS_TELEMETRY: "off" }
   initialize:
     # The profile "test" turns off bootstrap peers and discovery.
     - [ipfs, init, --profile=test, --empty-repo]
-    - [ipfs, config, Addresses.API, '/ip4/{host}/tcp/{port}']
+    - [ipfs, config, Addresses.API, "/ip4/{host}/tcp/{port}"]
     - [ipfs, config, --json, Addresses.Swarm, '["/ip4/{host}/tcp/{port:swarm}"]']
-    - [ipfs, config, --json, Peering.Peers, '[{peers}]']
+    - [ipfs, config, --json, Peering.Peers, "[{peers}]"]
   id: ipfs config Identity.PeerID
   peer: '{"ID": "{id}", "Addrs": ["/ip4/{host}/tcp/{port:swarm}"]}'
   start: ipfs daemon --routing=none

@@ -3,7 +3,7 @@ target:
   name: serf
   nodes: 5
   prepare: go build -o {cluster}/member .
-  start: '{cluster}/member -name {name} -http {address} -gossip {address:gossip} -peers {peers:gossip} -data {data}'
+  start: "{cluster}/member -name {name} -http {address} -gossip {address:gossip} -peers {peers:gossip} -data {data}"
 
   events:
     publish: POST /events {value}

@@ -3,7 +3,7 @@ target:
   name: yjs-without-anti-entropy
   nodes: 3
   start: node server.mjs {port} {data}/updates {peer-urls}
-  env: { ANTI_ENTROPY: 'off' }
+  env: { ANTI_ENTROPY: "off" }
 
   document:
     insert: POST /entries/{key} {value}

@@ -86,15 +86,21 @@ export * as checkers from '@qflow/checkers';
 export {
   allOrNothing,
   availableFor,
+  blocksTrue,
+  clocksFollowCauses,
   degradesAtMost,
+  deliveredInTime,
+  documentsMerged,
   nodesSurvive,
   noLeak,
   noTrend,
   nothingPilesUp,
   refusesWithoutQuorum,
+  replacedForGood,
   servesThoseConnected,
   servesWithinTolerance,
   spentOnce,
+  titlesAgree,
 } from '@qflow/suites';
 
 // Targets

@@ -1,4 +1,15 @@
-import { at, crash, type Experiment, type Fault, latency, partition, pause, restart, type Subject, seconds } from '@qflow/core';
+import {
+  at,
+  crash,
+  type Experiment,
+  type Fault,
+  latency,
+  partition,
+  pause,
+  restart,
+  type Subject,
+  seconds,
+} from '@qflow/core';
 
 export type Faults = Pick<Experiment, 'harmMs' | 'timeline' | 'beyondTolerance' | 'notPromised' | 'missingKey'>;
 
@@ -49,9 +60,15 @@ export function atStepsOfConsensus(
     harmMs: lines.length * STEP_MS,
     beyondTolerance: { nodes, why: 'a node fails while the former leader still restarts' },
     timeline: lines.flatMap((pattern, step) => [
-      at(step * STEP_MS, slowLinks, { lastsMs: seconds(1), ifPossible: true, isAuxiliary: true }),
-      at(step * STEP_MS + 100, fault, { lastsMs, onLog: { pattern, withinMs, isOfVictim: true } }),
-      at(step * STEP_MS + 200, restart(leader), { lastsMs: 100, outlastsFailover: true, isAuxiliary: true }),
+      at(step * STEP_MS, fault, { lastsMs, onLog: { pattern, withinMs, isOfVictim: true } }),
+      // The restart ends at once, since the former leader may win again, and is then the next victim.
+      at(step * STEP_MS + 200, restart(leader), { lastsMs: 10, isAuxiliary: true }),
+      at(step * STEP_MS + 200, slowLinks, {
+        lastsMs: 100,
+        outlastsFailover: true,
+        ifPossible: true,
+        isAuxiliary: true,
+      }),
     ]),
   };
 }

@@ -1,3 +1,4 @@
+import { causalOrder, deliveredToAll } from '@qflow/checkers';
 import type { Plugin } from '@qflow/core';
 import { experimentCatalogue, withoutAdditions } from '@qflow/plugin';
 import * as suites from '@qflow/suites';
@@ -35,6 +36,15 @@ export const suitesPlugin: Plugin = {
     'nodes-survive': { make: suites.nodesSurvive, schema: none },
     'nothing-piles-up': { make: suites.nothingPilesUp, schema: none },
     'all-or-nothing': { make: suites.allOrNothing, schema: none },
+    'documents-merged': { make: suites.documentsMerged, schema: none },
+    'replaced-for-good': { make: () => suites.replacedForGood(), schema: none },
+    'titles-agree': { make: suites.titlesAgree, schema: none },
+    'blocks-true': { make: suites.blocksTrue, schema: none },
+    'delivered-in-time': { make: suites.deliveredInTime, schema: z.strictObject({ withinMs: positive, share }) },
+    'delivered-to-all': { make: () => suites.asRead(deliveredToAll()), schema: none },
+    'fifo-order': { make: () => suites.asRead(suites.fifoOrder()), schema: none },
+    'causal-order': { make: () => suites.asRead(causalOrder()), schema: none },
+    'clocks-follow-causes': { make: suites.clocksFollowCauses, schema: none },
     'spent-once': { make: suites.spentOnce, schema: none },
   },
 };

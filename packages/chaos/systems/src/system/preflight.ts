@@ -150,7 +150,8 @@ async function readProbeBack(preflight: Preflight): Promise<string | null> {
   if (written.type !== 'ok') return `"${probe.f}" was not acknowledged: ${written.transcript ?? written.error}`;
   // An event comes with its place, and content is compared by the client.
   const showsProbe = (outcome: Outcome): boolean =>
-    outcome.type === 'ok' && [outcome.value].flat().some((one) => [probe.value, 'right'].includes(Object(one).id ?? one));
+    outcome.type === 'ok' &&
+    [outcome.value].flat().some((one) => [probe.value, 'right'].includes(Object(one).id ?? one));
   const last = await retry(
     { ...preflight, withinMs: promises?.withinMs ?? visibleWithinMs.eventual },
     () => send(read, preflight),
