@@ -1,53 +1,10 @@
-import {
-  ChaosTestSuite,
-  type Client,
-  type Environment,
-  type Experiment,
-  memoryPlace,
-  type Outcome,
-  type Promises,
-  type RunClock,
-  settingsSchema,
-} from '@qflow/core';
-import { fakeEnvironment, fakeTarget } from '@qflow/testkit';
+import type { RunClock } from '@qflow/core';
 import { expect, test } from 'vitest';
 import { Aborted, type Operations, workloadsOf } from '../operations/operations.ts';
 import { optimistically } from '../operations/optimistic.ts';
-import { perform } from '../operations/perform.ts';
-import { named, namingFor } from '../system/naming.ts';
-import { guaranteeExperiments } from './guarantees.ts';
+import { runInMemory as run } from '../testing/in-memory.ts';
 
-/** A system in memory, on virtual time. Its bugs need no fault. */
 type System = Operations<RunClock>;
-
-async function run(name: string, system: System, promises: Promises = {}, load: Partial<Experiment['workload']> = {}) {
-  const target = { ...fakeTarget, workloads: workloadsOf(system), promises };
-  const written = guaranteeExperiments(target).find((one) => one.name === `distributed/${name}`)!;
-  const fake = fakeEnvironment();
-  const naming = namingFor();
-  const client: Client = {
-    apply: (operation) =>
-      perform(system, fake.clock, operation, { naming }).catch(
-        (error): Outcome => ({ type: 'info', error: error.message }),
-      ),
-    close() {},
-  };
-  const environment: Environment = {
-    ...fake,
-    deploy: async (request) => ({ ...(await fake.deploy(request)), client: () => named(client, naming) }),
-  };
-  const catalogue = [{ ...written, timeline: [], harmMs: 2_000, workload: { ...written.workload, ...load } }];
-  const fixed = { names: [written.name], seed: 1, runId: 'test', version: '0', reporters: [], place: memoryPlace() };
-  const results = await new ChaosTestSuite({
-    ...fixed,
-    catalogue,
-    environment,
-    target,
-    settings: settingsSchema.parse({}),
-  }).run();
-  const { verdict, reason } = results.distributedSystem.details[0]!;
-  return `${verdict}: ${reason}`;
-}
 
 /** Reads from a snapshot. Validating reads is serializable, validating writes is snapshot isolation. */
 function database(validates: 'reads' | 'writes' | 'nothing', abortsAfterMs = Infinity): System {
