@@ -51,7 +51,7 @@ for (const { folder, program, suites, controlFails } of systems) {
       const results = resultsOf(folder, 'chaos.yaml', suite);
 
       const others = results.filter(({ verdict }) => verdict !== 'pass');
-      expect(others.map(({ name, reason }) => `${name}: ${reason}`)).toEqual([]);
+      expect(others.map(({ id, reason }) => `${id}: ${reason}`)).toEqual([]);
       expect(results.length).toBeGreaterThanOrEqual(count);
     });
 
@@ -62,3 +62,24 @@ for (const { folder, program, suites, controlFails } of systems) {
     });
   });
 }
+
+describe(
+  'cometbft',
+  unless(whyMissing({ name: 'cometbft', install: 'the Go module github.com/cometbft/cometbft' })),
+  () => {
+    test('passes the experiments with Byzantine nodes, and shows the evidence of an equivocation', () => {
+      const results = resultsOf('cometbft', 'chaos.yaml', 'byzantine', 'network/byzantine-behaviour');
+
+      expect(results.map(({ id, verdict, reason }) => (verdict === 'pass' ? verdict : `${id}: ${reason}`))).toEqual(
+        Array(7).fill('pass'),
+      );
+      expect(results.find(({ id }) => id === 'byzantine/equivocation')?.chain?.evidence[0]?.accused).toBe('n4');
+    });
+
+    test.each(['two-twins.yaml', 'two-old-disks.yaml'])('%s forks the chain in four of five runs', (file) => {
+      const results = Array.from({ length: 5 }, () => resultsOf('cometbft', 'chaos.yaml', file)[0]);
+
+      expect(results.filter((result) => result?.reason.startsWith('agreement:')).length).toBeGreaterThanOrEqual(4);
+    });
+  },
+);

@@ -18,9 +18,12 @@ interface Shape {
 const common = ['kind', 'nodes', 'shape', 'way', 'intensity'];
 
 export function faultsTable(): string {
-  const makers = ['chaos/core/src/faults', 'chaos/suites/src', 'qflow/plugin/src/faults'].flatMap((folder) =>
-    makersIn(folder, 'Fault'),
-  );
+  const makers = [
+    'chaos/core/src/faults',
+    'chaos/core/src/faults/byzantine',
+    'chaos/suites/src',
+    'qflow/plugin/src/faults',
+  ].flatMap((folder) => makersIn(folder, 'Fault'));
   const all = { ...faultCatalogue, 'slow-requests': { schema: slowRequestsSchema, make: slowRequests } };
   const rows = Object.entries(all).map(([kind, { schema, make }]) => {
     const summary = makers.find(({ maker }) => maker === make.name)?.summary ?? `(nothing is said above ${make.name})`;

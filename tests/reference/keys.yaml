@@ -77,7 +77,7 @@ target:
   allowOutsideCalls: Consent that the run repeats real outside calls. With `outside`, it covers only Unix sockets, and the programs that nothing can guard on this machine.
   readState: Services that the run has not started, and whose data `races` and `calls` may read.
   cas: A store's request that sets `{value}` only where `{expected}` is.
-  mismatch: Text in a response which means that a `cas` met another value, a lock is taken, or a transaction met a conflict.
+  mismatch: Text in a response which means that a `cas` met another value, a lock is taken, or a transaction met a conflict. `{ without }` names a text that such a response lacks.
   lock: The requests of [a lock with a lease](workloads.md#locks).
   transaction: The requests of [a transaction](workloads.md#transactions).
   queue: The requests of [a queue](workloads.md#queues).
@@ -92,6 +92,10 @@ target:
   prepare: Commands that run once for the whole cluster, before the first start. `{cluster}` is their folder.
   initialize: Commands that run for each new disk, before the node starts on it.
   extraArguments: Words that follow `start` on [some occasions](#targetextraarguments).
+  newIdentity: Commands that give the copy of a node's data in `{data}` new keys, for [strangers](../byzantine.md#the-faults).
+  byzantine: The nodes that the system tolerates may be [Byzantine](../byzantine.md). `tolerates` then defaults to fewer than a third.
+  chain: How to read [the finalised blocks](#targetchain) of a node, for the check `agreement`.
+  mayRestoreBackup: A node may come back from an old copy of its disk, so the fault `old-disk` is allowed. `byzantine` implies it.
   mayLoseDisk: A node may come back with an empty disk, so built-in experiments wipe nodes.
   logLines: The [log lines](#targetloglines) at which built-in experiments inject their faults.
   leader: A request whose response tells the leader.
@@ -164,6 +168,15 @@ target.extraArguments:
   newDisk: For a start after a wipe. Default those of `join`.
   restart: For any other start.
   afterOutage: After all nodes were down, for the one that stopped last. Default those of `restart`.
+target.mismatch:
+  without: Text in the response to a condition that has held, such as `succeeded` for etcd.
+target.chain:
+  block: The request for the finalised block at `{height}`. Heights count from 1, without a gap.
+  digestAt: The path of the block's digest in that response.
+  accusedAt: The path of the keys against which the block holds evidence. `*` stands for each item of a list.
+  signersAt: The path of the keys whose signatures the block holds, for `promises.quarantine`.
+  signer: The request for a node's own key.
+  signerAt: The path of the key in that response. Default the whole body.
 target.logLines:
   consensus: Texts in the lines that mark the steps of an election or a round. `*` stands for any text.
   catchUp: Texts in the lines of a node that has begun to fetch the state.
@@ -240,6 +253,7 @@ target.promises:
   delivery: The guarantee of a queue. Default `at-least-once`.
   ordered: A queue keeps the order of its messages, and all replicas of a document have one order of its entries.
   broadcast: The [guarantee for events](workloads.md#events). Default `causal`.
+  quarantine: Longest time from evidence against a node until no block holds its signature.
   logicalClocks: The logical clock of an event is later than those of its causes. `events.clockAt` implies it.
   fencing: The resource behind a lock refuses old tokens.
 target.promises.once: *counted

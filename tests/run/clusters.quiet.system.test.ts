@@ -108,6 +108,14 @@ test('a system that needs the host runs as processes, and the run says so', unle
   expect(output).toMatch(/takes --env processes.*no licence server.*pass own\/fault/s);
 });
 
+test('a wrong request is no reason to leave namespaces', unless(noNamespaces), () => {
+  const { status, output } = run(['run'], { read: 'GET /other/{key}' }, written('crash'));
+
+  expect(status).not.toBe(0);
+  expect(output).toContain('a written value was not read back');
+  expect(output).not.toContain('--env processes');
+});
+
 test('list names the one key that an experiment lacks', () => {
   const { output } = run(['list'], {});
 

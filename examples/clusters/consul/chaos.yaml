@@ -32,4 +32,5 @@ target:
     commit: PUT /v1/txn?consistent [{conditions}, {writes}]
 
   rate: 25
-  promises: { isolation: strict-serializable, fencing: true, failover: 15s, within: 30s }
+  # Consul's gossip looks for a server that it has declared failed only every 30 s.
+  promises: { isolation: strict-serializable, fencing: true, failover: 15s, within: 45s }

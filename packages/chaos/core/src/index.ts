@@ -25,6 +25,8 @@ export type { Call, CallControl, CallProbe, CallProtocol, CallTraffic } from './
 export { type Cause, errorAndCauseOf, measuredCause, NOT_UNDERSTOOD } from './cluster/cause.ts';
 export type { Client, Outcome, PlannedOperation } from './cluster/client.ts';
 export { ABORTED, MISMATCH, onlyReads, REFUSED } from './cluster/client.ts';
+export type { BackupControl, CloneControl, CloneKind } from './cluster/clones.ts';
+export { DISK_RESTORE, STRANGERS, TWINS } from './cluster/clones.ts';
 export type { Cluster, ClusterNode, Holdings, HostReading, LogLine, Observation, RunClock } from './cluster/cluster.ts';
 export {
   type Command,
@@ -116,7 +118,7 @@ export type {
   Target,
 } from './cluster/target.ts';
 export { ConnectionLost } from './cluster/target.ts';
-export { toleranceOf } from './cluster/tolerance.ts';
+export { toleranceOf, usualTolerance } from './cluster/tolerance.ts';
 export { type Lift, type Lifted, type Undo, undoSchema } from './cluster/undo.ts';
 export * from './cluster/volumes.ts';
 export { counted } from './counted.ts';
@@ -208,6 +210,7 @@ export {
 } from './result/case.ts';
 export { categoriesOf } from './result/categories-of.ts';
 export { withoutNumber } from './result/causes.ts';
+export type { Chain } from './result/chain.ts';
 export type { PathResult } from './result/endpoint.ts';
 export {
   ENDPOINTS_TESTED,
@@ -260,6 +263,7 @@ export { rehearsal } from './run/injection/rehearsal.ts';
 export { Interrupted } from './run/interrupted.ts';
 export { measuresFailover } from './run/measure-failover.ts';
 export { mergeResults, type RawFigures } from './run/merge.ts';
+export type { ChainBlock } from './run/phases/follow-chain.ts';
 export { describeLack } from './run/phases/liveness.ts';
 export { type Look, quietMsOn, untilAtRest } from './run/phases/rest.ts';
 export type { ExperimentPlace, RunPlace } from './run/place.ts';

@@ -37,8 +37,14 @@ export function shortReasonOf(detail: ExperimentResult): string {
   if (detail.cases !== undefined) return [checks, caseCounts(detail.cases), ...remarkCounts([detail])].join(', ');
   const faults = verifiedFaults(detail).length;
   const met = faults === 0 ? 'no fault' : `${counted(faults, 'fault')}${metBy(detail)}`;
-  return [checks, met, ...remarkCounts([detail])].join(', ');
+  return [checks, met, ...evidenceIn(detail), ...remarkCounts([detail])].join(', ');
 }
+
+/** As in `evidence against n4 in 3 blocks`. */
+const evidenceIn = ({ chain }: ExperimentResult): readonly string[] =>
+  [...Map.groupBy(chain?.evidence ?? [], ({ accused }) => accused)].map(
+    ([node, { length }]) => `evidence against ${node} in ${counted(length, 'block')}`,
+  );
 
 /** Only calls meet a fault on a dependency. Where they cannot be counted, the requests tell no more than its time. */
 function metBy(detail: ExperimentResult): string {

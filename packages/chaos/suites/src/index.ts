@@ -1,5 +1,5 @@
 import type { Experiment } from '@qflow/core';
-import { doubleSpending } from './byzantine/double-spending.ts';
+import { byzantine } from './byzantine/index.ts';
 import { distributed } from './distributed/index.ts';
 import { network } from './network/index.ts';
 import { nodes } from './nodes/index.ts';
@@ -11,7 +11,7 @@ export const commonExperiments: readonly Experiment[] = [
   ...network,
   ...resources,
   ...distributed,
-  doubleSpending,
+  ...byzantine,
 ];
 
 export * from './checks/index.ts';

@@ -62,8 +62,8 @@ export function atStepsOfConsensus(
     timeline: lines.flatMap((pattern, step) => [
       at(step * STEP_MS, fault, { lastsMs, onLog: { pattern, withinMs, isOfVictim: true } }),
       // The restart ends at once, since the former leader may win again, and is then the next victim.
-      at(step * STEP_MS + 200, restart(leader), { lastsMs: 10, isAuxiliary: true }),
-      at(step * STEP_MS + 200, slowLinks, {
+      at(step * STEP_MS + 10, restart(leader), { lastsMs: 10, isAuxiliary: true }),
+      at(step * STEP_MS + 10, slowLinks, {
         lastsMs: 100,
         outlastsFailover: true,
         ifPossible: true,

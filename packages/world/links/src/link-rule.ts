@@ -34,6 +34,8 @@ export type LinkRule =
   /** One of its bits is flipped. Checksums see that of a packet, which is as good as lost; nothing sees that of a message. */
   | { readonly kind: 'packet-corruption'; readonly share: number }
   | ({ readonly kind: 'message-corruption' } & OfMessages)
+  /** The payload of a packet is changed, and gets a checksum that fits. So the wrong bytes reach the receiving program. */
+  | { readonly kind: 'packet-garbling'; readonly share: number }
   /** The sender has so much bulk to send besides: messages that mean nothing, and that its peer throws away. */
   | { readonly kind: 'message-flood'; readonly bytesPerSecond: number; readonly messageBytes: number }
   | CallRule;
@@ -90,11 +92,11 @@ export interface PacketLoss {
 /** What exists only where packets do, and not streams or messages. */
 export type PacketRule = Extract<
   LinkRule,
-  { readonly kind: 'packet-duplication' | 'packet-reordering' | 'packet-corruption' }
+  { readonly kind: 'packet-duplication' | 'packet-reordering' | 'packet-corruption' | 'packet-garbling' }
 >;
 
 export const isOfPackets = (rule: LinkRule): rule is PacketRule =>
-  ['packet-duplication', 'packet-reordering', 'packet-corruption'].includes(rule.kind);
+  ['packet-duplication', 'packet-reordering', 'packet-corruption', 'packet-garbling'].includes(rule.kind);
 
 /** Whether it holds everything as a cut does, handshakes too. A flapping cut does so at first. */
 export const isCut = (rule: { readonly kind: string; readonly share?: number }): boolean =>

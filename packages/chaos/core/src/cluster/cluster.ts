@@ -1,6 +1,7 @@
 import type { Json } from '@qflow/checkers';
 import type { Random } from '@qflow/ports';
 import type { Client, PlannedOperation } from './client.ts';
+import type { BackupControl, CloneControl } from './clones.ts';
 import type { CommandControl } from './commands.ts';
 import type { DiskControl, HarmControl, LinkControl, ProcessControl } from './controls.ts';
 import type { EgressControl, Sandbox, SandboxRequest } from './egress.ts';
@@ -59,6 +60,11 @@ export interface Cluster {
   readonly tolerance: number;
   /** The services of its target, each with a tolerance of its own. */
   readonly services?: readonly Service[] | undefined;
+  /**
+   * The names of the nodes that faults have made Byzantine. They get no clients, and their events are not marked honest.
+   * Present where the target tolerates such nodes.
+   */
+  readonly byzantine?: Set<string> | undefined;
   readonly clock: RunClock;
   readonly random: Random;
   /** Longest restart of any node, derived from the first start. Absent: the target's `startsWithinMs`. */
@@ -71,6 +77,8 @@ export interface Cluster {
   readonly volumes?: VolumeControl;
   readonly harms?: HarmControl;
   readonly links?: LinkControl;
+  readonly clones?: CloneControl;
+  readonly backups?: BackupControl;
   readonly firstStart?: FirstStart | undefined;
   readonly egress?: EgressControl | undefined;
   /** Adds text to the error log of a node that has no process of its own. */

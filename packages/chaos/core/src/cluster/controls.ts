@@ -121,6 +121,8 @@ export interface AppliedRule {
   readonly seed: number;
   /** Share of the connections that it hits, drawn for each. Default all. */
   readonly connectionShare?: number;
+  /** For a cut: the twins of these nodes take over the links that it takes from the nodes, and reach each other. */
+  readonly twins?: readonly string[];
 }
 
 /** What a rule has done on one of its links since it came. */

@@ -46,6 +46,7 @@ export const linkRuleSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('packet-duplication'), share }),
   z.strictObject({ kind: z.literal('packet-reordering'), share, byMs: z.number().positive() }),
   z.strictObject({ kind: z.literal('packet-corruption'), share }),
+  z.strictObject({ kind: z.literal('packet-garbling'), share }),
   z.strictObject({ kind: z.literal('limit'), bytes: z.int().nonnegative() }),
   z.strictObject({ kind: z.literal('slow-close'), delayMs: milliseconds }),
   z.strictObject({ kind: z.literal('message-loss'), share, only }),

@@ -25,6 +25,8 @@ export interface Promises {
   readonly broadcast?: (typeof broadcastLevels)[number] | undefined;
   /** Each event carries a Lamport or vector clock that is later than those of its causes. */
   readonly logicalClocks?: boolean | undefined;
+  /** Longest time from evidence against a node until no block has its signature any more. */
+  readonly quarantineMs?: number | undefined;
   /** Longest time without service after the leader is lost. */
   readonly failoverMs?: number | undefined;
   /** Longest time from the end of a fault until the system serves steadily and has converged. */
@@ -35,6 +37,8 @@ export interface Promises {
 export interface Terms {
   /** With promises, even empty ones, the timeline waits for the system, and recovery means seconds of steady service. */
   readonly promises?: Promises | undefined;
+  /** The nodes that it tolerates may be Byzantine, and not only crash. */
+  readonly toleratesByzantine?: boolean | undefined;
   /** Longest time from the start of a node until it is ready. */
   readonly startsWithinMs?: number | undefined;
   /** `startsWithinMs` is a default that no user has stated, so a slow first start extends it for restarts. */

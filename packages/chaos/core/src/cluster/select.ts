@@ -3,7 +3,7 @@ import { maxBy } from 'es-toolkit/array';
 import { groupsOf } from '../groups.ts';
 import type { Cluster, ClusterNode, Observation } from './cluster.ts';
 import { countOf, describeSelection, type NodeSelection, serviceNamedBy } from './selection.ts';
-import { serviceIn } from './services.ts';
+import { ofHonestNodes, serviceIn } from './services.ts';
 
 const POLL_MS = 50;
 
@@ -99,7 +99,7 @@ async function currentLeader(
 ): Promise<ClusterNode> {
   const endNs = cluster.clock.nowNs() + context.withinMs * 1e6;
   for (;;) {
-    const observed = await cluster.observe(1_000);
+    const observed = ofHonestNodes(cluster, await cluster.observe(1_000));
     const named = leaderOf(observed.filter(({ node }) => nodes.some(({ name }) => name === node.name)));
     const leader = nodes.find(({ name }) => name === named && !context.harmed.has(name));
     if (leader !== undefined) return leader;

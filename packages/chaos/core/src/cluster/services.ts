@@ -58,8 +58,23 @@ export const servicesOf = ({ services, nodes, tolerance }: Topology): readonly S
   services ?? [{ name: 'main', nodes: nodes.map(({ name }) => name), tolerance }];
 
 /** The nodes that clients send requests to. */
-export const serversOf = ({ nodes, services = [] }: Pick<Topology, 'nodes' | 'services'>): readonly ClusterNode[] =>
-  nodes.filter(({ service }) => (services.find(({ name }) => name === service)?.role ?? 'server') === 'server');
+export function serversOf({
+  nodes,
+  services = [],
+  byzantine,
+}: Pick<Topology, 'nodes' | 'services'> & Marked): readonly ClusterNode[] {
+  const roleOf = ({ service }: ClusterNode) => services.find(({ name }) => name === service)?.role ?? 'server';
+  return nodes.filter((node) => roleOf(node) === 'server' && !byzantine?.has(node.name));
+}
+
+/** A cluster, as far as it knows of Byzantine nodes. */
+type Marked = { readonly byzantine?: ReadonlySet<string> | undefined };
+
+/** The observations that can be trusted. */
+export const ofHonestNodes = <Seen extends { readonly node: ClusterNode }>(
+  { byzantine }: Marked,
+  observations: readonly Seen[],
+): readonly Seen[] => observations.filter(({ node }) => !byzantine?.has(node.name));
 
 /** The nodes and tolerance of one service; of the first where none is named. @throws RangeError for an unknown name */
 export function serviceIn(topology: Topology, name: string | undefined): Topology {

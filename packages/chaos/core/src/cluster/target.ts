@@ -45,6 +45,8 @@ export interface Target extends Terms {
   readonly dialsDirectly?: true;
   /** Its nodes replicate among each other, so the links between them are worth testing. */
   readonly hasPeers?: true;
+  /** Its clients serve the operations `block` and `signer`, by which the run reads the chain of each node. */
+  readonly hasChain?: true;
   /** By the name of a workload or a capability: the key of its description that adds it. */
   readonly keys?: Readonly<Record<string, string>>;
   /** Kinds of events that its nodes write, such as `vote`: what checks can read of them. Absent: nobody knows beforehand. */
@@ -107,6 +109,8 @@ export interface PrepareRequest {
   readonly knobs?: Readonly<Record<string, number>> | undefined;
   /** Where the configurations go; absent when nodes run in the framework's own process. */
   readonly directory?: string;
+  /** A folder for keys, outside the results. It is removed with the cluster, also after SIGKILL. It may not exist yet. */
+  readonly privateDirectory?: string;
   /**
    * Where node `from` reaches node `to`: the proxy of the pair. Only the lower index dials, so that one proxy controls
    * all that a pair says; throws for `from` >= `to`, unless the service of `from` calls that of `to`. Absent in simulation.
@@ -246,6 +250,12 @@ export interface CommandSpecification {
   readonly directory?: string;
   readonly egress?: Egress | undefined;
   readonly dataDirectory: string;
+  /** The folder with all files of this node alone, of which a clone gets a copy. Default: `dataDirectory`. */
+  readonly ownDirectory?: string;
+  /** The arguments and variables of a plain restart, where starts differ. */
+  readonly ofRestart?: () => Pick<CommandSpecification, 'arguments' | 'environment'>;
+  /** Gives a copy of the data new keys. */
+  readonly renewIdentity?: (copy: string) => Promise<void>;
   /** The append log that disk faults damage. */
   readonly logFile: string;
   /**

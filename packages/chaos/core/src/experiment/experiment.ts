@@ -25,7 +25,7 @@ export const leftOutSchema = z.strictObject({
 export type LeftOut = Readonly<z.infer<typeof leftOutSchema>>;
 
 /** The facts about a target that an experiment may fit itself to. */
-export interface Subject extends Terms, Pick<Target, 'name' | 'workloads'> {
+export interface Subject extends Terms, Pick<Target, 'name' | 'workloads' | 'hasChain'> {
   readonly nodes: number;
   readonly tolerance: number;
 }

@@ -9,7 +9,8 @@ export function forTarget(target: Target, written: Experiment): Experiment {
   const { fittedTo, ...experiment } = extended;
   if (fittedTo === undefined) return extended;
   const nodes = sizeOf(target, experiment.cluster.nodes);
-  const { name, workloads, promises, ratePerSecond, logLines } = target;
+  const { name, workloads, promises, ratePerSecond, logLines, toleratesByzantine, hasChain } = target;
   const tolerance = toleranceOf(target, nodes) ?? 0;
-  return { ...experiment, ...fittedTo({ name, workloads, promises, ratePerSecond, logLines, nodes, tolerance }) };
+  const terms = { promises, ratePerSecond, logLines, toleratesByzantine };
+  return { ...experiment, ...fittedTo({ name, workloads, ...terms, ...(hasChain && { hasChain }), nodes, tolerance }) };
 }

@@ -92,7 +92,12 @@ export function greatestHarm({ opportunities, harmMs }: Schedule, tolerance: num
     const running = used.filter(
       ({ atMs, lastsMs }) => atMs <= timeMs && timeMs < (lastsMs === null ? harmMs : atMs + lastsMs),
     );
-    const faults = running.map(({ entry: { fault, label } }) => ({ nodes: fault.nodes, cuts: fault.cuts, label }));
+    const faults = running.map(({ entry: { fault, label } }) => ({
+      nodes: fault.nodes,
+      cuts: fault.cuts,
+      byzantine: fault.byzantine,
+      label,
+    }));
     return harmedTogether(faults, tolerance, size);
   };
   return used.reduce((most, { atMs }) => Math.max(most, harmedAt(atMs)), 0);
@@ -100,9 +105,13 @@ export function greatestHarm({ opportunities, harmMs }: Schedule, tolerance: num
 
 interface Harm extends Pick<Fault, 'nodes'> {
   readonly cuts?: Fault['cuts'] | undefined;
+  readonly byzantine?: Fault['byzantine'] | undefined;
   /** By which `sameAs` means its nodes. */
   readonly label?: string | undefined;
 }
+
+/** Whether the victims of a fault are faulty themselves, and not only by the links that it cuts. */
+export const harmsVictims = ({ cuts, byzantine }: Harm): boolean => cuts === undefined || byzantine !== undefined;
 
 /**
  * How many nodes are harmed while these faults run: each fault's own victims, and whoever all cuts of links together, and the
@@ -110,7 +119,7 @@ interface Harm extends Pick<Fault, 'nodes'> {
  */
 export function harmedTogether(faults: readonly Harm[], tolerance: number, size: number): number {
   const nodes = clusterNodesOf({}, size);
-  const own = faults.filter(({ cuts }) => cuts === undefined);
+  const own = faults.filter(harmsVictims);
   const down = new Set(own.flatMap(({ nodes: chosen }) => (isNamed(chosen) ? chosen.names : [])));
   // A node that several faults name counts once; a role never picks a node that another fault holds.
   const picked = own.filter(({ nodes: chosen }) => !isNamed(chosen));
@@ -120,14 +129,18 @@ export function harmedTogether(faults: readonly Harm[], tolerance: number, size:
   // Links are cut from the first ones on: victims that have no names are others, where there are any.
   const others = nodes.filter(({ name }) => !down.has(name)).reverse();
   const hit = new Map<string, readonly ClusterNode[]>();
-  for (const { nodes: chosen, label } of own) {
+  const victimsOf = new Map<Harm, readonly ClusterNode[]>();
+  for (const fault of own) {
+    const { nodes: chosen, label } = fault;
     const count = isNamed(chosen) ? 0 : countOf(chosen, tolerance, size);
     const theirs = isNamed(chosen) ? likely(chosen, nodes, tolerance) : others.splice(0, count);
     if (label !== undefined) hit.set(label, theirs);
+    victimsOf.set(fault, theirs);
     for (const { name } of theirs) down.add(name);
   }
-  const cut = faults.flatMap(({ nodes: chosen, cuts }) => {
-    const same = typeof chosen === 'object' && 'sameAs' in chosen ? hit.get(chosen.sameAs) : undefined;
+  const cut = faults.flatMap((fault) => {
+    const { nodes: chosen, cuts } = fault;
+    const same = typeof chosen === 'object' && 'sameAs' in chosen ? hit.get(chosen.sameAs) : victimsOf.get(fault);
     return cuts?.({ nodes, tolerance }, same ?? likely(chosen, nodes, tolerance)) ?? [];
   });
   const names = nodes.map(({ name }) => name);

@@ -1,5 +1,9 @@
 import * as z from 'zod';
 import { bandwidth, bandwidthSchema } from './bandwidth.ts';
+import { oldDisk, oldDiskSchema } from './byzantine/old-disk.ts';
+import { garble, garbleSchema, withhold, withholdSchema } from './byzantine/on-links.ts';
+import { sybils, sybilsSchema } from './byzantine/sybils.ts';
+import { drawDivisions, twin, twinSchema } from './byzantine/twin.ts';
 import { corruptFiles, corruptFilesSchema } from './corrupt-files.ts';
 import { crash, crashSchema } from './crash.ts';
 import { crashLoop, crashLoopSchema } from './crash-loop.ts';
@@ -45,11 +49,13 @@ export {
   exhaustCpu,
   fewDescriptors,
   fullDisk,
+  garble,
   holdConnections,
   httpError,
   latency,
   littleMemory,
   loseResponses,
+  oldDisk,
   packetFault,
   packetLoss,
   partition,
@@ -64,9 +70,12 @@ export {
   slow,
   slowDisk,
   stallLinks,
+  sybils,
   terminate,
   truncateResponses,
+  twin,
   wipe,
+  withhold,
 };
 
 interface Entry {
@@ -202,6 +211,29 @@ export const faultCatalogue = {
     search: { place: 20, on: 'http', variants: [{ status: 500 }, { status: 429, retryAfterSeconds: 1 }] },
   },
   'truncate-responses': { schema: truncateResponsesSchema, make: truncateResponses, search: { place: 21, on: 'http' } },
+  twin: {
+    schema: twinSchema,
+    make: twin,
+    search: {
+      place: 27,
+      on: 'links',
+      isByzantine: true,
+      variants: [{ divisions: [{ apart: false }] }],
+      draw: drawDivisions,
+    },
+  },
+  'old-disk': {
+    schema: oldDiskSchema,
+    make: oldDisk,
+    search: { place: 28, on: 'disk', isByzantine: true, onlyIfNamed: true },
+  },
+  garble: { schema: garbleSchema, make: garble, search: { place: 29, on: 'links', isByzantine: true } },
+  withhold: {
+    schema: withholdSchema,
+    make: withhold,
+    search: { place: 30, on: 'links', isByzantine: true, variants: [{}, { delayMs: 800 }] },
+  },
+  sybils: { schema: sybilsSchema, make: sybils },
 } as const satisfies Record<string, Entry>;
 
 type Schema = (typeof faultCatalogue)[keyof typeof faultCatalogue]['schema'];

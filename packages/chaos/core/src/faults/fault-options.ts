@@ -18,7 +18,7 @@ export const faultDataSchema = <Kind extends string, Fields extends z.ZodRawShap
 export type OptionsOf<Schema extends z.ZodType> = FaultOptions & Readonly<Omit<z.input<Schema>, 'kind' | 'nodes'>>;
 
 /** A control that the fault said it needs. @throws Error when the cluster has not got it all the same */
-export function control<Name extends 'processes' | 'disks' | 'volumes' | 'harms' | 'links'>(
+export function control<Name extends 'processes' | 'disks' | 'volumes' | 'harms' | 'links' | 'clones' | 'backups'>(
   cluster: Cluster,
   name: Name,
 ): NonNullable<Cluster[Name]> {

@@ -24,6 +24,11 @@ export interface Fault {
   readonly safe?: boolean;
   /** Whom it harms; resolved by the injector, and shown to the gate, before anything is done. */
   readonly nodes: NodeSelection;
+  /**
+   * It makes its victims Byzantine, so they count as faulty beside its `cuts`. Signed statements outlast their fault, which then makes a
+   * node Byzantine `for-good`.
+   */
+  readonly byzantine?: 'while-it-lasts' | 'for-good';
   /** It reaches every node of its victims' service in turn. The victims stand for the nodes that are down at once. */
   readonly rolls?: true;
   /** Its injection starts the victims again, so the time of its removal is not that of a restart. */
@@ -42,6 +47,9 @@ export interface Fault {
 
   /** The same fault as hard as `intensity` (0 to 1) says. Absent where a fault is either done or not. */
   atIntensity?(intensity: number): Fault;
+
+  /** Runs once before the first fault of the timeline, when no victim is chosen yet. */
+  beforeTimeline?(cluster: Cluster): Promise<void>;
 
   /**
    * Registers each undo before its harm. One that fails half-way is still healed whole.

@@ -30,6 +30,8 @@ interface LinkFaultParts {
   readonly nodes: NodeSelection;
   readonly shape: LinkShape;
   readonly way: LinkWay;
+  /** Narrows the links of the shape to those that lead to these nodes. */
+  readonly peers?: readonly string[] | undefined;
   readonly rule: LinkRule;
   /** What is done, as in `cut the links`; where it is done follows. */
   readonly what: string;
@@ -68,7 +70,7 @@ const HEALED_WITHIN_MS = [1_000, 5_000];
 export function linkFault(parts: LinkFaultParts): Fault {
   const { name, data, nodes, shape, way, rule, what, measured, atIntensity } = parts;
   const on = (cluster: Pick<Cluster, 'nodes' | 'tolerance'>, victims: readonly ClusterNode[]) =>
-    linksOf(cluster, victims, shape, way);
+    linksOf(cluster, victims, shape, way).filter(({ to }) => parts.peers?.includes(to) ?? true);
 
   return {
     name,

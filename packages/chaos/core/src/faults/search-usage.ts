@@ -1,3 +1,4 @@
+import type { Random } from '@qflow/ports';
 import type { FaultData } from './fault.ts';
 
 /** How a search on a real system may use one kind of fault. */
@@ -14,4 +15,12 @@ export interface SearchUsage {
   readonly outage?: true;
   /** A sound system may exit or lose data under it, so only `--faults` brings it in. */
   readonly onlyIfNamed?: true;
+  /** It makes nodes Byzantine. On a system that tolerates only crashes, only `--faults` brings it in. */
+  readonly isByzantine?: true;
+  /** Draws options that name the other nodes, and the time that these options need. */
+  draw?(
+    random: Pick<Random, 'between' | 'unit'>,
+    honest: readonly string[],
+    durationsMs: readonly number[],
+  ): { readonly options: Omit<FaultData, 'kind'>; readonly forMs: number };
 }

@@ -5,6 +5,7 @@ import { runConfigurationSchema } from '../experiment/configuration.ts';
 import { leftOutSchema } from '../experiment/experiment.ts';
 import { obstacleKinds } from '../experiment/obstacle.ts';
 import { caseSchema, testsSchema } from './case.ts';
+import { chainSchema } from './chain.ts';
 import { endpointSchema } from './endpoint.ts';
 import { findingSchema } from './finding.ts';
 import { migrateResult, withMigratedSummary } from './migrate.ts';
@@ -268,6 +269,8 @@ export const detailSchema = z.strictObject({
   outages: z.array(intervalSchema).optional(),
   /** Each time from the removal of a fault until the system had recovered. The check of the recovery reports the longest. */
   recoveries: z.array(intervalSchema).optional(),
+  /** Present where the run has read a chain, has made nodes Byzantine, or has found a fork. */
+  chain: chainSchema.optional(),
   /** The series by node and by operation, where there are several. */
   seriesParts: z.array(seriesPartSchema).optional(),
   /**

@@ -10,6 +10,7 @@ import { deploy, type ExperimentRequest } from './phases/deploy.ts';
 import { putAway } from './phases/end-experiment.ts';
 import { watchForExits } from './phases/exits.ts';
 import { finalReads } from './phases/final-reads.ts';
+import { followChain } from './phases/follow-chain.ts';
 import { harm, heal } from './phases/harm.ts';
 import { invariantBeforeFaults } from './phases/invariant.ts';
 import { ramp } from './phases/ramp.ts';
@@ -105,12 +106,14 @@ async function runPhases(request: ExperimentRequest, stage: Stage): Promise<unkn
   let cut: unknown;
   const decisive = new AbortController();
   try {
-    if (request.endsOnFailure === true) void watchForFailure(stage, decisive.signal);
+    // A chain that has forked never recovers, so each later wait would only run into its bound.
+    if (request.endsOnFailure === true || request.target.hasChain) void watchForFailure(stage, decisive.signal);
     await steadyState(stage);
     if (stage.experiment.cases !== undefined)
       return await runCases(stage, stage.experiment.cases, request.another && deployerOf(request, stage));
     if (stage.experiment.terms !== undefined) stage.readable = await readableNodes(stage, request.target.workloads);
     const endWatching = watch(stage, request.target.extension?.hooks);
+    const endChain = request.target.hasChain && (await followChain(stage));
     await baseline(stage);
     void watchForExits(stage);
     const { invariant } = stage.experiment.workload;
@@ -122,6 +125,7 @@ async function runPhases(request: ExperimentRequest, stage: Stage): Promise<unkn
       decisive.abort();
       endWatching();
       await finalReads(stage);
+      if (endChain) await endChain();
       if (production !== undefined && stage.recovery?.isRecovered)
         await stage.signals?.hold(production.rampPauseMs, stage.cut.signal);
     }

@@ -153,8 +153,13 @@ export class LogicalProcesses {
 
   /** @param node null: any */
   #take(node: ClusterNode | null): LogicalProcess {
-    const place = this.#free.findIndex((free) => node === null || free.node === node);
-    return place < 0 ? this.#make(node ?? this.#nodeFor(this.#numbered)) : this.#free.splice(place, 1)[0]!;
+    const wanted = node !== null && this.#isHonest(node) ? node : null;
+    const place = this.#free.findIndex((free) => (wanted === null ? this.#isHonest(free.node) : free.node === wanted));
+    return place < 0 ? this.#make(wanted ?? this.#nodeFor(this.#numbered)) : this.#free.splice(place, 1)[0]!;
+  }
+
+  #isHonest({ name }: ClusterNode): boolean {
+    return this.#cluster.byzantine?.has(name) !== true;
   }
 
   #make(node: ClusterNode): LogicalProcess {
@@ -172,6 +177,7 @@ export class LogicalProcesses {
   }
 
   #nodeFor(number: number): ClusterNode {
-    return this.#asked[number % this.#asked.length]!;
+    const honest = this.#asked.filter((node) => this.#isHonest(node));
+    return honest[number % honest.length] ?? this.#asked[0]!;
   }
 }

@@ -18,8 +18,9 @@ import { reachedOn } from './volume.ts';
 export function deployedCluster(infrastructure: Infrastructure, deployed: DeployedNodes): Cluster {
   const { request, closing, directory, mark, journal, watchdog, runtime, network, probe, prepared } = infrastructure;
   const { target, size, seed } = request;
-  const { nodes } = deployed;
-  const endpoints = () => nodes.map(({ endpoint }, index) => network.forClients(index, endpoint()));
+  const { nodes, byzantine } = deployed;
+  const endpoints = () =>
+    nodes.map(({ node, endpoint }) => network.forClients(node.index, byzantine?.has(node.name) ? null : endpoint()));
   const client = clientsOf(target, prepared, closing, endpoints);
   const helpers = helperPrograms(prepared, mark, (process) => journal.registerEnd(process));
   const controls = faultControls(infrastructure, deployed, { client, startHelper: helpers.startHelper });
@@ -38,6 +39,7 @@ export function deployedCluster(infrastructure: Infrastructure, deployed: Deploy
     nodes: nodes.map(({ node }) => node),
     tolerance: target.tolerance(size),
     services: target.services,
+    byzantine,
     clock: hostClock,
     random: createRandom(seed).stream('cluster'),
     ...controls,

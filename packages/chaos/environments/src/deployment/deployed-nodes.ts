@@ -1,4 +1,11 @@
-import { type ClusterNode, type LogLine, NodeDidNotStart, type Observation, type PreparedTarget } from '@qflow/core';
+import {
+  type Cluster,
+  type ClusterNode,
+  type LogLine,
+  NodeDidNotStart,
+  type Observation,
+  type PreparedTarget,
+} from '@qflow/core';
 import { hostClock } from '@qflow/host';
 import { onItsVolume } from '../disks/node-on-volume.ts';
 import { type ExtensionSlot, extensionSlot } from '../extension-slot.ts';
@@ -17,6 +24,7 @@ const readEventsEveryMs = 100;
 export interface DeployedNodes {
   readonly nodes: readonly NodeProcess[];
   readonly extension: ExtensionSlot;
+  readonly byzantine: Cluster['byzantine'];
   /** The faults that nodes inject into themselves. */
   readonly told: SelfHarm;
   logs(node: ClusterNode, sinceNs?: number): Promise<readonly LogLine[]>;
@@ -31,6 +39,8 @@ export function deployedNodes(infrastructure: Infrastructure): DeployedNodes {
   const { request, closing, runtime, network, prepared, slots, logs, journal, watchdog, isolation } = infrastructure;
   const { target, history } = request;
   const extension = extensionSlot(target);
+  const byzantine = target.toleratesByzantine ? new Set<string>() : undefined;
+  const isHonest = (name: string, atNs: number): boolean => !byzantine?.has(name) && extension.isHonest(name, atNs);
   const exitListeners = [extension.onExit];
 
   const nodes: readonly NodeProcess[] = slots.map((slot, index) => {
@@ -55,7 +65,13 @@ export function deployedNodes(infrastructure: Infrastructure): DeployedNodes {
         events[index]?.read();
         for (const output of outputs[index]!) output.onExit();
         const time = hostClock.nowNs();
-        history.nodeEvent({ node: name, event: 'process-exited', value: { ...exit }, honest: true, time });
+        history.nodeEvent({
+          node: name,
+          event: 'process-exited',
+          value: { ...exit },
+          honest: !byzantine?.has(name),
+          time,
+        });
         network.leave(index);
         await told.forget(nodes[index]!);
       },
@@ -65,7 +81,7 @@ export function deployedNodes(infrastructure: Infrastructure): DeployedNodes {
   const told = selfHarm(nodes, prepared);
 
   const events = nodes.map(({ node, specification }) =>
-    followEvents(specification.eventsFile, node.name, history, extension),
+    followEvents(specification.eventsFile, node.name, history, { ...extension, isHonest }),
   );
   const outputs = nodes.map(({ node }) =>
     (['out', 'err'] as const).map((stream) => timedLog(() => logs.find(node.name)?.[stream])),
@@ -90,6 +106,7 @@ export function deployedNodes(infrastructure: Infrastructure): DeployedNodes {
   return {
     nodes,
     extension,
+    byzantine,
     told,
     onExit: (listener) => exitListeners.push(listener),
     appendError({ name, index }, text) {

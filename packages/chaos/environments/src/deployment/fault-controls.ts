@@ -3,6 +3,8 @@ import { hostClock, identityText, stateOf } from '@qflow/host';
 import { volumeFaults } from '../disks/volume-control.ts';
 import { harmOf } from '../harm.ts';
 import { slowing } from '../turns.ts';
+import { backupControl } from './copies/backups.ts';
+import { cloneControl } from './copies/clones.ts';
 import type { DeployedNodes } from './deployed-nodes.ts';
 import { diskControl } from './disk-control.ts';
 import { heldConnections } from './held-connections.ts';
@@ -13,13 +15,16 @@ import { processControl } from './process-control.ts';
 
 /** The members of a cluster through which faults act: on the runtime, the volumes, the network and the target's extension. */
 export function faultControls(
-  { request: { history }, closing, directory, runtime, network, prepared }: Infrastructure,
+  infrastructure: Infrastructure,
   { nodes, extension, told, onExit }: DeployedNodes,
   { client, startHelper }: Pick<Cluster, 'client'> & Pick<Machine, 'startHelper'>,
 ) {
+  const { request, closing, directory, privateDirectory, runtime, network, prepared } = infrastructure;
+  const { history } = request;
   const nodeOf = (node: ClusterNode): NodeProcess => nodes[node.index]!;
   const processes = processControl(nodeOf, history);
   const disks = diskControl(nodeOf, directory, history);
+  const clones = network.clone && cloneControl(infrastructure, nodeOf);
   const links = messageLinks({ links: network.links, nodes, told, asked: prepared.messages, history });
 
   const turns = slowing((node) => nodeOf(node).instance().turns());
@@ -42,7 +47,7 @@ export function faultControls(
   const harms = harmOf({
     ...{ ...shared, processes, links, extended, turns },
     own: (name) => told.means(name),
-    others: { ...resources?.means, ...volumes.means, [connectionsHeld.name]: connections },
+    others: { ...resources?.means, ...volumes.means, ...clones?.means, [connectionsHeld.name]: connections },
     lives(process) {
       const node = nodes.find(({ identity }) => identityText(identity()) === identityText(process));
       return (node?.state() ?? stateOf(process)) !== 'gone';
@@ -53,6 +58,8 @@ export function faultControls(
     disks,
     volumes: volumes.control,
     links,
+    backups: backupControl(nodeOf, privateDirectory, history),
+    ...(clones && { clones: clones.control }),
     harms,
     controls: { ...extended.controls, ...prepared.controls?.(history, (node) => nodeOf(node).endpoint()) },
     ...(resources && { holdings: resources.usage }),

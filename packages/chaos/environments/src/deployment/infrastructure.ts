@@ -43,7 +43,7 @@ export async function openInfrastructure(
 ): Promise<Infrastructure> {
   const { target, size, seed, history, runId, harmMs, ofWorker } = request;
   const net = await spreadSafetyNet(request, options, closing, () => runtime.killAll());
-  const { directory, mark } = net;
+  const { directory, privateDirectory, mark } = net;
   const fixedPorts = new FixedPorts();
   const isolation = new Isolation(mark, fixedPorts);
   const runtime: Runtime = isolation.following(fixedPorts.following(openRuntime({ mark, size })));
@@ -70,7 +70,18 @@ export async function openInfrastructure(
   const { linkAddress, hostOf } = network;
   const run = jobRunner(runtime, isolation, net, request.signal);
   const { tapsCalls } = request;
-  const prepared = await target.prepare({ size, seed, directory, linkAddress, hostOf, runId, harmMs, tapsCalls, run });
+  const prepared = await target.prepare({
+    size,
+    seed,
+    directory,
+    privateDirectory,
+    linkAddress,
+    hostOf,
+    runId,
+    harmMs,
+    tapsCalls,
+    run,
+  });
   closing.add("the target's connections", async () => prepared.close?.());
   const specifications = nodes.map(({ index }) => {
     const specification = prepared.command?.(index);

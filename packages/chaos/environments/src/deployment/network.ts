@@ -32,6 +32,8 @@ export interface Network {
   admit?(socket: Socket, from: number | undefined, to: number): Promise<void>;
   /** Leads a listener of another network namespace to this port on loopback. Calls `listen` again after a fault has closed the port. */
   serve?(port: number, listen: () => Promise<Server>): Promise<void>;
+  /** Makes the namespaces of a twin or a stranger. Absent where nodes have none. */
+  clone?(request: CloneRequest): Promise<CloneNetwork>;
   /** The node is down, and dialling it is refused. */
   leave(index: number): void;
   /** Where clients reach the API of this node, under the rules of their links, given what `lead` resolved with. */
@@ -41,6 +43,24 @@ export interface Network {
   /** What of it is there after it was closed, beyond what is found already. */
   residue(found: readonly ResidueFinding[]): readonly ResidueFinding[];
   /** Ends it, with all its rules. Idempotent. */
+  close(): Promise<void>;
+}
+
+export interface CloneRequest {
+  /** The index of the node that is copied. */
+  readonly index: number;
+  readonly isTwin: boolean;
+  /** The clone finds the files of `copy` at the path `folder`. */
+  readonly folder: string;
+  readonly copy: string;
+}
+
+/** The members of `Network` for one clone. */
+export interface CloneNetwork {
+  wrap(program: Program, workingDirectory?: string): Program;
+  lead(listening: Listening): Promise<string>;
+  /** The number of packets with a payload that it has sent. */
+  sent(): Promise<number>;
   close(): Promise<void>;
 }
 

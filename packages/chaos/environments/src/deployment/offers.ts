@@ -2,6 +2,7 @@ import {
   type Capability,
   clockJumped,
   cpuExhausted,
+  DISK_RESTORE,
   descriptorsExhausted,
   type Environment,
   EXTENSION_CONTROLS,
@@ -22,7 +23,7 @@ export function deployedOffers(): readonly Capability[] {
   return harms
     .map(({ name }) => name)
     .filter((name) => !name.startsWith('links.') || name.startsWith('links.message-'))
-    .concat(FUSE_DISK, WIPE_ON_REQUEST)
+    .concat(FUSE_DISK, WIPE_ON_REQUEST, DISK_RESTORE)
     .filter((name) => !(name in lacks))
     .concat(EXTENSION_CONTROLS, EXTENSION_HELPERS);
 }
@@ -43,5 +44,6 @@ export function deployedLacks(): NonNullable<Environment['lacks']> {
 /** For a plan: the capabilities that have no entry in the table. */
 export const deployedCommands: NonNullable<Environment['commands']> = {
   [FUSE_DISK]: 'mount -t fuse over the data directory of the node, in a mount namespace that ends with the run',
+  [DISK_RESTORE]: 'cp -a <a copy from before the first fault> <data directory of the node>',
   [WIPE_ON_REQUEST]: harmNamed('disks.wipe')!.command!,
 };

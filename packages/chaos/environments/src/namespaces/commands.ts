@@ -1,6 +1,7 @@
-import type { Capability } from '@qflow/core';
+import { type Capability, STRANGERS, TWINS } from '@qflow/core';
 
 const aside = 'nft add rule netdev links leaving ... fwd to <the packet switch>';
+const clone = 'the command of the node on a copy of its data, in new network and mount namespaces';
 
 /** What is done to links, as a person would type it inside the namespaces: `port1` is the bridge's end of the way to n1. */
 export const commands: Readonly<Partial<Record<Capability, string>>> = {
@@ -13,4 +14,7 @@ export const commands: Readonly<Partial<Record<Capability, string>>> = {
   'links.packet-duplication': `${aside}, which sends packets twice, from a seed`,
   'links.packet-reordering': `${aside}, which holds packets back, from a seed`,
   'links.packet-corruption': `${aside}, which flips bits of packets, from a seed`,
+  'links.packet-garbling': `${aside}, which changes payloads and renews their checksums, from a seed`,
+  [TWINS]: `${clone}, with the node's address`,
+  [STRANGERS]: `${clone}, with new keys and a new address`,
 };

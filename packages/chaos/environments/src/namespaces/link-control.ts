@@ -34,7 +34,10 @@ export function linkControl(
         before === undefined ? applied.delete(rule.id) : applied.set(rule.id, before);
         throw error;
       }
-      recordRule(history, `links.${rule.rule.kind}`, rule, { what: { ...rule.rule } });
+      recordRule(history, `links.${rule.rule.kind}`, rule, {
+        what: { ...rule.rule },
+        ...(rule.twins && { twins: rule.twins }),
+      });
     },
 
     async remove(id) {

@@ -1,4 +1,4 @@
-import { type Capability, type Environment, EXTENSION_HELPERS } from '@qflow/core';
+import { type Capability, type Environment, EXTENSION_HELPERS, STRANGERS, TWINS } from '@qflow/core';
 import { spareOfHost } from '@qflow/host';
 import { deploy } from '../deployment/deploy.ts';
 import { whyNotDeployable } from '../deployment/fitness.ts';
@@ -20,7 +20,10 @@ const onLinux: readonly Capability[] = [
   'links.packet-duplication',
   'links.packet-reordering',
   'links.packet-corruption',
+  'links.packet-garbling',
   'links.clients',
+  TWINS,
+  STRANGERS,
 ];
 
 /** A network namespace per node on this Linux machine, without any privilege: what happens to packets happens to real TCP. */

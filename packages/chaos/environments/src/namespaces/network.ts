@@ -1,7 +1,9 @@
+import { once } from 'node:events';
 import { readdirSync, readlinkSync } from 'node:fs';
-import { createServer } from 'node:net';
+import { createServer, type Server } from 'node:net';
+import { resolve } from 'node:path';
 import type { ProcessIdentity, ResidueFinding } from '@qflow/core';
-import { channelTo, entryFile, processesMarked, spawnProcess } from '@qflow/host';
+import { channelTo, entryFile, findProgram, processesMarked, spawnProcess } from '@qflow/host';
 import { tried } from '@qflow/host/child';
 import { systemPath } from '../deployment/linux/system-path.ts';
 import type { Network, OpenNetwork, Program } from '../deployment/network.ts';
@@ -33,17 +35,15 @@ export const openNamespacedNetwork: OpenNetwork = async ({ names, services, mark
   });
 
   /** A port here that leads to the API of a node: its socket is made here, and served there. */
-  async function serve(index: number, way: Way): Promise<number> {
+  async function portOf(handOver: (server: Server) => Promise<void>): Promise<number> {
     const server = createServer();
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject);
-      server.listen(0, '127.0.0.1', resolve);
-    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
     const { port } = server.address() as { readonly port: number };
-    await call('serve', index, way, server);
+    await handOver(server);
     server.close();
     return port;
   }
+  const serve = (index: number, way: Way) => portOf((server) => call('serve', index, way, server));
 
   try {
     const holders = await call('open', names);
@@ -75,6 +75,19 @@ export const openNamespacedNetwork: OpenNetwork = async ({ names, services, mark
         return moved(endpoint, base(ports[index]!.control));
       },
       peerAddress: (index) => ({ host: '127.0.0.1', port: ports[index]![peerWays.get(index) ?? 'control'] }),
+      async clone(request) {
+        const { number, pid } = await call('openClone', request);
+        const port = await portOf((server) => call('serveClone', number, server));
+        return {
+          wrap: (program, directory) => inside(identity, pid, withMountsOf(pid, program, directory)),
+          async lead({ link, endpoint }) {
+            await call('leadClone', number, link, addressOf(endpoint));
+            return moved(endpoint, base(port));
+          },
+          sent: () => call('sentByClone', number),
+          close: () => call('closeClone', number),
+        };
+      },
       // Only jobs and tests dial from outside the namespaces.
       admit: (socket, _, to) => call('admit', to, socket),
       // Its ports are its own: nobody else ever listens there, and whoever survives it is still to be found.
@@ -102,6 +115,13 @@ const inside = (holder: ProcessIdentity, pid: number, { executable, arguments: w
     ...words,
   ],
 });
+
+/** The directory is entered after the namespace, or the program could work beneath a mount. */
+function withMountsOf(pid: number, { executable, arguments: words }: Program, directory = '.'): Program {
+  const [nsenter, unshare] = ['nsenter', 'unshare'].map((name) => findProgram(name, systemPath()) ?? name);
+  const entered = [`--mount=/proc/${pid}/ns/mnt`, '--', unshare!, `--wd=${resolve(directory)}`];
+  return { executable: nsenter!, arguments: [...entered, '--', executable, ...words] };
+}
 
 /** The same address, on another host and port; as it is where it names none, and nothing can lead to it. */
 function moved(endpoint: string, base: string): string {

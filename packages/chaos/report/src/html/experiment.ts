@@ -15,6 +15,7 @@ import { trailOf } from '../story/trail.ts';
 import { capital, readable } from '../story/wording.ts';
 import { anchorOf } from './anchor.ts';
 import { coverage } from './cases.ts';
+import { chain } from './chain.ts';
 import { filterClasses } from './filter.ts';
 import { boundList, remarkBadge, signOf, verdictOf, worseText } from './marks.ts';
 import { seriesParts } from './parts.ts';
@@ -52,7 +53,7 @@ ${hasBroken(detail) ? told(story) : verdict === 'pass' ? '' : markup`<p>${story.
 ${attemptLines(detail).map((line) => markup`<p class="quiet">${capital(readable(line))}</p>\n`)}${boundList(boundsOf(detail))}
 ${breaches.map((breach, at) => breachFound(breach, at, detail))}
 ${detail.cases ? '' : advice(detail)}${remarksOf(detail).map((remark) => remarked(remark, detail))}
-${detail.cases ? coverage(detail) : timeline(detail)}${responses(detail)}
+${chain(detail)}${detail.cases ? coverage(detail) : timeline(detail)}${responses(detail)}
 ${seriesParts(detail)}
 ${checks(detail.checks)}
 ${leftOut(detail)}

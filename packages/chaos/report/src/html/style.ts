@@ -1,4 +1,5 @@
 import { casesStyle } from './cases.ts';
+import { chainStyle } from './chain.ts';
 import { dashboardStyle } from './dashboard/style.ts';
 
 /** The class of a verdict sets `--tone` and `--tint` for everything inside it. Paper always gets the light colours. */
@@ -104,4 +105,4 @@ const media = `
 `;
 
 /** The page's only style; its digest stands in the content security policy. */
-export const style = [base, experiments, charts, casesStyle, dashboardStyle, media].join('');
+export const style = [base, experiments, charts, chainStyle, casesStyle, dashboardStyle, media].join('');

@@ -35,7 +35,15 @@ export interface Scope {
 const WITHOUT_FAULTS_MS = 5_000;
 const promisesOfApplications = ['kept', 'becomes', 'once', 'invariant'];
 /** Checks of safety that presume the faults of their own experiment. */
-const boundToFaults = ['refuses-without-quorum', 'ledger-needs-quorum', 'sheds-in-time', 'warns-first', 'without'];
+const boundToFaults = [
+  'finalizes-only-with-quorum',
+  'excludes-accused',
+  'refuses-without-quorum',
+  'ledger-needs-quorum',
+  'sheds-in-time',
+  'warns-first',
+  'without',
+];
 
 /** Whether a check has to hold under any faults. Bounds on time, size and progress are meant for one timeline. */
 export const isInvariant = ({ name, timing, sizing, category = 'safety' }: Checker): boolean =>

@@ -1,4 +1,4 @@
-import { causalOrder, deliveredToAll } from '@qflow/checkers';
+import { agreement, causalOrder, deliveredToAll } from '@qflow/checkers';
 import type { Plugin } from '@qflow/core';
 import { experimentCatalogue, withoutAdditions } from '@qflow/plugin';
 import * as suites from '@qflow/suites';
@@ -35,6 +35,11 @@ export const suitesPlugin: Plugin = {
     'no-trend': { make: suites.noTrend, schema: z.strictObject({ allowed }) },
     'nodes-survive': { make: suites.nodesSurvive, schema: none },
     'nothing-piles-up': { make: suites.nothingPilesUp, schema: none },
+    agreement: { make: agreement, schema: none },
+    'accuses-no-honest-node': { make: suites.accusesNoHonestNode, schema: none },
+    'both-halves-signed': { make: suites.bothHalvesSigned, schema: none },
+    'excludes-accused': { make: suites.excludesAccused, schema: z.strictObject({ withinMs: positive }) },
+    'finalizes-only-with-quorum': { make: suites.finalizesOnlyWithQuorum, schema: z.strictObject({ tolerance }) },
     'all-or-nothing': { make: suites.allOrNothing, schema: none },
     'documents-merged': { make: suites.documentsMerged, schema: none },
     'replaced-for-good': { make: () => suites.replacedForGood(), schema: none },

@@ -145,9 +145,11 @@ export async function resolveRequest(
   const prefersSimulation = flags.searchFor !== undefined && (await runsInSimulation(target));
   const namedEnvironment =
     flags.env ?? (prefersSimulation ? 'simulation' : undefined) ?? file.environment ?? target.environment;
-  // A search has planned its faults before the trial could change the environment.
+  // A search has planned its faults before the trial could change the environment. Twins need namespaces in any case.
   const isSearch = (flags.seeds ?? flags.searchFor) !== undefined;
-  const environment = namedEnvironment ?? (isSearch ? 'processes' : await defaultEnvironmentOf(target, registry));
+  const staysInProcesses = isSearch && target.toleratesByzantine !== true;
+  const environment =
+    namedEnvironment ?? (staysInProcesses ? 'processes' : await defaultEnvironmentOf(target, registry));
   if (environment !== (target.environment ?? environment)) {
     const where = flags.env === undefined ? '"environment"' : '--env';
     throw new Misuse('--env', `this target runs in "${target.environment}", not in "${environment}"; remove ${where}`);
@@ -261,6 +263,7 @@ export async function resolveRequest(
       deploy: (wanted) => deployer.deploy({ ...wanted, maskLog: mask.log, dropsData: !keepsData }),
     },
     ...(namedEnvironment === undefined &&
+      !isSearch &&
       environment === 'namespaces' && {
         onProcesses: () => resolveRequest(names, { ...flags, env: 'processes', seed: `${seed}` }, io, known, revised),
       }),

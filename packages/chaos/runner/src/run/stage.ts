@@ -148,7 +148,7 @@ async function inItsEnvironment(run: Admitted, work: Work): Promise<number | Not
     return (await reservation.release()) ? code : 5;
   } catch (thrown) {
     const mayMove = request.onProcesses !== undefined && !interruption.signal.aborted;
-    if (thrown instanceof NotAsDescribed && mayMove) return thrown;
+    if (thrown instanceof NotAsDescribed && mayMove && !thrown.isOfRequests) return thrown;
     return exitCodeAfter(thrown, interruption.signal, reservation, run, earlier);
   } finally {
     await pool?.close();

@@ -36,6 +36,8 @@ export class NotAsDescribed extends Error {
   override readonly name = 'NotAsDescribed';
   logs: KeptLogs | undefined;
   blame: Blame | undefined;
+  /** The nodes run and respond, so another environment would not help. */
+  isOfRequests = false;
   isHostStarved = false;
 }
 
@@ -221,10 +223,15 @@ async function examined(
   const before = await carried();
 
   // The preflight of an application waits for its service, and shows the request that fails.
-  const unserved = isOfApplication ? null : await whyNotServing(preflight);
+  let hasResponded = false;
+  const unserved = isOfApplication ? null : await whyNotServing(preflight, () => (hasResponded = true));
   const readyAfterMs = performance.now() - startMs;
   const problem = unserved ?? (await target.preflight?.(preflight));
-  if (typeof problem === 'string') throw Object.assign(new NotAsDescribed(problem), { blame: blamed });
+  if (typeof problem === 'string')
+    throw Object.assign(new NotAsDescribed(problem), {
+      blame: blamed,
+      isOfRequests: hasResponded || (unserved === null && !isOfApplication),
+    });
   const isMeasured =
     watched === undefined && isOfApplication && target.ratePerSecond === undefined && target.attached === undefined;
   // Cases send single requests. A search plans no experiments, and all of its runs have a load.

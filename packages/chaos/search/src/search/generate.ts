@@ -31,6 +31,7 @@ export async function generate(space: Space, seed: number, guidance: Guidance): 
   const scenario = { base: space.base.name, seed, nodes: space.nodes, steps };
   const useful = [...space.actions].flatMap(([kind, actions]) => (dropped.includes(kind) ? [] : [actions]));
   const offered = useful.length > 0 ? useful : [...space.actions.values()];
+  let byzantine: readonly string[] | undefined;
 
   for (let left = random.between(STEPS.least, STEPS.most); left > 0; left--) {
     // A second fault of this sort could destroy the last copy of a write.
@@ -39,7 +40,11 @@ export async function generate(space: Space, seed: number, guidance: Guidance): 
     const previous = steps.at(-1);
     const candidates = Array.from({ length: strategy === 'bandit' ? CANDIDATES : 1 }, () => {
       const action = pick(pick(kinds, random), random);
-      const step = { ...action, gapMs: 0, forMs: pick(space.durationsMs, random) };
+      let step: Candidate = { ...action, gapMs: 0, forMs: pick(space.durationsMs, random) };
+      if (action.usage.isByzantine) {
+        byzantine ??= drawByzantine(space, random);
+        step = onByzantine(step, byzantine, space, random);
+      }
       return { ...step, ...momentOf(action, previous, knowledge, random) };
     });
     const step = knowledge.bandit.choose(candidates, (one) => armsOf(one, previous), random);
@@ -47,6 +52,28 @@ export async function generate(space: Space, seed: number, guidance: Guidance): 
     steps.push(isRefused ? { ...step, overlaps: false } : step);
   }
   return scenario;
+}
+
+/** One set for the whole scenario, since a node stays Byzantine. */
+function drawByzantine({ members: { nodes, tolerance } }: Space, random: Random): readonly string[] {
+  const left = [...nodes];
+  // The full number is the hardest case, so it comes more often.
+  const count = random.unit() < 0.5 ? tolerance : random.between(1, Math.max(1, tolerance));
+  return Array.from(
+    { length: Math.max(1, count) },
+    () => left.splice(random.between(0, left.length - 1), 1)[0]!,
+  ).toSorted();
+}
+
+function onByzantine(
+  step: Candidate,
+  byzantine: readonly string[],
+  { members, durationsMs }: Space,
+  random: Random,
+): Candidate {
+  const honest = members.nodes.filter((name) => !byzantine.includes(name));
+  const { options, forMs = step.forMs } = step.usage.draw?.(random, honest, durationsMs) ?? {};
+  return { ...step, nodes: [...byzantine], fault: { ...step.fault, ...options }, forMs };
 }
 
 const losesData = ({ usage }: Action): boolean => usage.on === 'disk' && usage.onlyIfNamed === true;

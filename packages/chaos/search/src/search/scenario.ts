@@ -31,6 +31,9 @@ const LOG_WITHIN = '4s';
 
 const time = (ms: number): string => (ms % 1_000 === 0 ? `${ms / 1_000}s` : `${ms}ms`);
 
+/** The divisions of a step with twins. */
+export const divisionsOf = ({ fault }: Step) => (fault.divisions ?? []) as readonly { apart: boolean; forMs: number }[];
+
 /** A search runs this very form, so that the saved file is the experiment that failed. */
 export function writtenOf({ base, nodes, steps, configuration }: Scenario, name: string): WrittenExperiment {
   if (configuration !== undefined) return { name, extends: base, configuration };
@@ -55,7 +58,9 @@ export function writtenOf({ base, nodes, steps, configuration }: Scenario, name:
   });
   const hasOutage = steps.some((step) => step.nodes === 'all');
   const outage = { beyondTolerance: { nodes, why: `${base} allows an outage of all nodes` } };
-  return { name, extends: base, nodes, ...(hasOutage && outage), timeline };
+  const isDivided = steps.some((step) => divisionsOf(step).some(({ apart }) => apart));
+  const divided = { beyondTolerance: { nodes, why: 'twins cut honest nodes off, which must not cost safety' } };
+  return { name, extends: base, nodes, ...(isDivided && divided), ...(hasOutage && outage), timeline };
 }
 
 export function describeVictims(nodes: Victims | undefined): string {

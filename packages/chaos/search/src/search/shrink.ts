@@ -1,5 +1,5 @@
 import { fewestParts } from '@qflow/core';
-import type { Scenario, Step } from './scenario.ts';
+import { divisionsOf, type Scenario, type Step } from './scenario.ts';
 
 /** Real runs do not replay, so a candidate is given up only after so many runs without the failure. */
 const TRIES = 2;
@@ -33,6 +33,20 @@ export async function shrink(
   const alone = (step: Step, kept: readonly Step[]): Step =>
     step.overlaps && !kept.includes(steps[steps.indexOf(step) - 1]!) ? { ...step, overlaps: false } : step;
   let smallest = await fewest(steps, (kept) => ({ ...scenario, steps: kept.map((step) => alone(step, kept)) }));
+
+  for (const [index, step] of smallest.steps.entries()) {
+    if (divisionsOf(step).length < 2) continue;
+    const before = smallest;
+    smallest = await fewest(divisionsOf(step), (divisions) => {
+      const forMs = divisions.reduce((sum, division) => sum + division.forMs, 0);
+      const kept = { ...step, fault: { ...step.fault, divisions }, forMs };
+      return {
+        ...before,
+        steps: divisions.length === 0 ? before.steps.toSpliced(index, 1) : before.steps.with(index, kept),
+      };
+    });
+    if (smallest.steps.length < before.steps.length) break;
+  }
 
   for (const [index, step] of smallest.steps.entries()) {
     if (step.log === undefined && !step.quiet && !step.overlaps) continue;

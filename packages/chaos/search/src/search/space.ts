@@ -19,6 +19,8 @@ import { type Scenario, writtenOf } from './scenario.ts';
 export interface Space {
   readonly base: Experiment;
   readonly nodes: number;
+  /** The names of the nodes that may be Byzantine, and how many of them at most. */
+  readonly members: { readonly nodes: readonly string[]; readonly tolerance: number };
   readonly checks: readonly string[];
   /** By kind of fault. Empty where the experiment has its own generator. */
   readonly actions: ReadonlyMap<string, readonly Action[]>;
@@ -86,8 +88,9 @@ export async function spacesOf(request: RunRequest): Promise<readonly Space[]> {
         '--faults',
         `--faults ${missing}: ${offer.leftOut.get(missing)?.reason ?? 'it reaches no node here'}`,
       );
+    const members = servicesOf(target, nodes)[0]!;
     if (hasGenerator || offer.actions.size > 0)
-      spaces.set(key, { base, nodes, checks, ...offer, durationsMs: durationsOf(target, fit), refusal });
+      spaces.set(key, { base, nodes, members, checks, ...offer, durationsMs: durationsOf(target, fit), refusal });
     else obstacles.unshift(`no fault is left. ${[...offer.leftOut.values()][0]?.reason ?? 'Skip fewer faults.'}`);
   }
   if (spaces.size > 0) return [...spaces.values()];
@@ -124,12 +127,19 @@ function chosenUsages(request: RunRequest): ReadonlyMap<string, SearchUsage> {
     const hint = suggestion(unknown, kinds) || `; they have ${kinds.join(', ')}`;
     throw new Misuse('--faults', `generated scenarios have no fault "${unknown}"${hint}`);
   }
+  const isUsual = ({ onlyIfNamed, isByzantine }: SearchUsage) =>
+    !onlyIfNamed && (!isByzantine || request.target.toleratesByzantine);
   return new Map(
     [...usages].filter(
-      ([kind, { onlyIfNamed }]) => (onlyFaults?.includes(kind) ?? !onlyIfNamed) && !skippedFaults.includes(kind),
+      ([kind, usage]) => (onlyFaults?.includes(kind) ?? isUsual(usage)) && !skippedFaults.includes(kind),
     ),
   );
 }
+
+const servicesOf = (target: Target, size: number) =>
+  target.services ?? [
+    { name: 'main', nodes: clusterNodesOf(target, size).map(({ name }) => name), tolerance: target.tolerance(size) },
+  ];
 
 async function offerOf(
   usages: ReadonlyMap<string, SearchUsage>,
@@ -139,8 +149,7 @@ async function offerOf(
   refusal: Space['refusal'],
 ): Promise<Pick<Space, 'actions' | 'leftOut'>> {
   const { target, onlyFaults } = request;
-  const nodes = clusterNodesOf(target, empty.nodes).map(({ name }) => name);
-  const services = target.services ?? [{ name: 'main', nodes, tolerance: target.tolerance(nodes.length) }];
+  const services = servicesOf(target, empty.nodes);
   const whyUnpromised = (scenario: Scenario): string | null => {
     if (onlyFaults !== null) return null;
     const { name, data, traits = [] } = experimentOf(scenario, base.name, request).timeline[0]!.fault;

@@ -2,6 +2,8 @@
 export { allOrNothing } from './all-or-nothing.ts';
 export { availableFor } from './available-for.ts';
 export { blocksTrue } from './blocks-true.ts';
+export { bothHalvesSigned } from './both-halves-signed.ts';
+export { accusesNoHonestNode, excludesAccused, finalizesOnlyWithQuorum } from './chain.ts';
 export { clocksFollowCauses } from './clocks-follow-causes.ts';
 export { degradesAtMost } from './degrades-at-most.ts';
 export { deliveredInTime } from './delivered-in-time.ts';

@@ -1,5 +1,6 @@
 import type { Experiment } from '@qflow/core';
 import { asymmetricPartition } from './asymmetric-partition.ts';
+import { byzantineBehaviour } from './byzantine-behaviour.ts';
 import { congestion } from './congestion.ts';
 import { healingAndReconciliation } from './healing-and-reconciliation.ts';
 import { intermittentConnectivity } from './intermittent-connectivity.ts';
@@ -20,4 +21,5 @@ export const network: readonly Experiment[] = [
   congestion,
   multiRegionPartition,
   healingAndReconciliation,
+  byzantineBehaviour,
 ];

@@ -31,7 +31,7 @@ export function command(options: CommandOptions): Target {
   if (!('attach' in nodes)) {
     return {
       ...base,
-      offers: offersOf(nodes),
+      offers: offersOf({ ...options, mayLoseDisk: nodes.mayLoseDisk ?? true }),
       dialsDirectly: true,
       labels: async () => ({ origin: 'run', ...ownLabels(), ...nodes.labels }),
       commandLine: (index) => lineOf(nodes.start(index, examplePlaces(index + 1, services)[index]!)),

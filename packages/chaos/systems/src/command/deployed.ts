@@ -3,10 +3,13 @@ import { join } from 'node:path';
 import {
   type Capability,
   capabilities,
+  DISK_RESTORE,
   FUSE_DISK,
   type Listening,
   type PreparedTarget,
   type PrepareRequest,
+  STRANGERS,
+  TWINS,
   WIPE_ON_REQUEST,
 } from '@qflow/core';
 import { type NodePlace, placesFor } from '../system/place.ts';
@@ -42,8 +45,32 @@ export interface StartedNode {
   readonly directory?: string;
 }
 
-export const offersOf = ({ mayLoseDisk = true }: Pick<DeployOptions, 'mayLoseDisk'>): readonly Capability[] =>
-  mayLoseDisk ? deployOffers : deployOffers.filter((one) => one !== 'disks.wipe');
+/** The statements of a description that decide which faults its nodes get. */
+interface Statements {
+  readonly mayLoseDisk?: boolean | undefined;
+  readonly mayRestoreBackup?: boolean | undefined;
+  readonly byzantine?: boolean | undefined;
+  readonly newIdentity?: unknown;
+}
+
+export const offersOf = ({
+  mayLoseDisk,
+  mayRestoreBackup,
+  byzantine,
+  newIdentity,
+}: Statements): readonly Capability[] => [
+  ...deployOffers,
+  ...(mayLoseDisk ? ['disks.wipe'] : []),
+  ...(mayRestoreBackup || byzantine ? [DISK_RESTORE] : []),
+  ...(newIdentity === undefined ? [] : [STRANGERS]),
+];
+
+/** For `Target.keys`. */
+export const keysOfOffers = {
+  'disks.wipe': 'mayLoseDisk: true',
+  [DISK_RESTORE]: 'mayRestoreBackup: true',
+  [STRANGERS]: 'newIdentity',
+};
 
 /** A disk whose log nobody knows cannot be torn, and a program that knows nothing of us cannot be armed. */
 const deployOffers: readonly Capability[] = [
@@ -52,7 +79,7 @@ const deployOffers: readonly Capability[] = [
   'processes.pause',
   'processes.slow',
   'processes.restart',
-  'disks.wipe',
+  TWINS,
   WIPE_ON_REQUEST,
   FUSE_DISK,
   'resources.descriptors',
@@ -70,6 +97,7 @@ export async function prepareDeployed(
   { start, listensAt, port, listens = firstAddress }: DeployOptions,
   options: Pick<SystemOptions, 'services' | 'client' | 'observe'>,
   initialize?: (place: NodePlace) => Promise<unknown>,
+  newIdentity?: (place: NodePlace) => Promise<unknown>,
 ): Promise<PreparedTarget> {
   const { directory = '' } = request;
   const roomOf = (index: number): string => join(directory, `node-${index + 1}`);
@@ -107,6 +135,7 @@ export async function prepareDeployed(
             isWiped = false;
           },
         }),
+        ...(newIdentity && { renewIdentity: async (copy) => void (await newIdentity({ ...place, data: copy })) }),
         dataDirectory: place.data,
         logFile: join(place.data, 'log'),
         eventsFile,

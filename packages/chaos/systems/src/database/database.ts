@@ -1,8 +1,9 @@
-import { type PreparedTarget, type PrepareRequest, startTimeoutMs } from '@qflow/core';
+import { type PreparedTarget, type PrepareRequest, startTimeoutMs, usualTolerance } from '@qflow/core';
 import { requestsHeld } from '@qflow/suites';
 import { mapValues } from 'es-toolkit/object';
 import { command } from '../command/command.ts';
-import { offersOf, prepareDeployed, type StartedNode } from '../command/deployed.ts';
+import { keysOfOffers, offersOf, prepareDeployed, type StartedNode } from '../command/deployed.ts';
+import { chainWasRead, whyNoBlock, withChain } from '../operations/chain.ts';
 import { operationsByWorkload, workloadsOf } from '../operations/operations.ts';
 import { withSlowRequests } from '../operations/slow.ts';
 import type { OwnSystem } from '../system/own-system.ts';
@@ -24,7 +25,7 @@ const INITIALIZE_WITHIN_MS = 120_000;
 const keys = {
   ...mapValues(operationsByWorkload, (name) => `operations.${name}`),
   [requestsHeld.name]: 'operations.slow',
-  'disks.wipe': 'mayLoseDisk: true',
+  ...keysOfOffers,
 };
 
 /** A database or a queue as a target: how to start it, connect to it, and do each operation. @throws TypeError that names the option */
@@ -39,21 +40,21 @@ export function database<Connection>(options: DatabaseOptions<Connection>): OwnS
 export function databaseWith<Connection>(options: DatabaseOptions<Connection>, traits: Traits<Connection>): OwnSystem {
   const { nodes = 1, start, operations, beforeFinalReads } = options;
   const steps = Object.keys(options.steps ?? {}).filter((step) => nodes > 1 || ![PROMOTE, LEAD].includes(step));
-  const tolerance = options.tolerates ?? (steps.includes(PROMOTE) ? 0 : Math.floor((nodes - 1) / 2));
+  const tolerance = options.tolerates ?? (steps.includes(PROMOTE) ? 0 : usualTolerance(nodes, options.byzantine));
   const workloads = workloadsOf(operations);
   const planned = examplePlaces(nodes).map((place) =>
     programOf(start({ ...place, primary: place.nodes[0]! }), 'start'),
   );
 
   const own = {
-    offers: [...offersOf({ mayLoseDisk: options.mayLoseDisk === true }), ...steps.map(capabilityOf)],
+    offers: [...offersOf(options), ...steps.map(capabilityOf)],
     ...(steps.length > 0 || beforeFinalReads !== undefined ? { extension: operatorExtension(steps) } : {}),
   };
 
   return {
     program: { name: planned[0]!.executable },
     operations: Object.keys(operations),
-    checks: [answersUnderstood()],
+    checks: [answersUnderstood(), ...(operations.block ? [chainWasRead()] : [])],
     experiments: stepExperiments(steps, nodes, { name: options.name, workloads, ...parseTerms(options) }),
     target: {
       ...command({
@@ -65,9 +66,10 @@ export function databaseWith<Connection>(options: DatabaseOptions<Connection>, t
       }),
       ...own,
       ...(operations.slow && withSlowRequests(own)),
+      ...(operations.block && withChain(operations.signer !== undefined)),
       ...(nodes > 1 && { hasPeers: true }),
       operatorSteps: steps.map(faultOfStep),
-      preflight: readBack,
+      preflight: async (request) => (await readBack(request)) ?? (operations.block ? whyNoBlock(request) : null),
       prepare: (request) => prepare(options, traits, request),
     },
   };
@@ -78,14 +80,14 @@ async function prepare<Connection>(
   traits: Traits<Connection>,
   request: PrepareRequest,
 ): Promise<PreparedTarget> {
-  const { initialize, start, refusesRoot, beforeFinalReads } = options;
+  const { initialize, newIdentity, start, refusesRoot, beforeFinalReads } = options;
   const admin = new Admin(options, traits);
   const asUser = (program: StartedNode, data: string): StartedNode =>
     refusesRoot
       ? { ...program, executable: '/bin/sh', arguments: withoutRoot([program.executable, ...program.arguments], data) }
       : program;
-  const initializeAt = async (place: NodePlace) =>
-    initialize?.(admin.nodeAt(place), async (words) => {
+  const atPlace = (fill: typeof initialize) => async (place: NodePlace) =>
+    fill?.(admin.nodeAt(place), async (words) => {
       const job = { environment: {}, ...asUser(programOf(words, 'initialize'), place.data) };
       await request.run!({ name: `initialize-${place.name}`, command: job, withinMs: INITIALIZE_WITHIN_MS });
       if (refusesRoot) reclaim(place.data);
@@ -102,7 +104,8 @@ async function prepare<Connection>(
         client: clientsOf(options, (endpoint, user) => admin.poolAt(endpoint, user), traits),
         observe: (endpoint, withinMs, { index }) => admin.observe(endpoint, index, withinMs),
       },
-      initializeAt,
+      atPlace(initialize),
+      atPlace(newIdentity),
     )),
     setUp: ([first]) => admin.setUp(first!, startTimeoutMs(parseTerms(options))),
     close: () => admin.close(),

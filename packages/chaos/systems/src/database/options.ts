@@ -28,16 +28,20 @@ export interface DatabaseOptions<Connection> extends WrittenTerms {
   readonly version?: string;
   /** Default 1. */
   readonly nodes?: number;
-  /** How many nodes may fail while it serves on. Default: a minority, or none with a `promote` step. */
+  /** How many nodes may fail while it serves on. Default: fewer than half, with `byzantine` than a third, and none with a `promote` step. */
   readonly tolerates?: number;
   /** Runs the server and the commands of `initialize` under another user id, where they would run as root. */
   readonly refusesRoot?: boolean;
 
   /** Whether a node may come back with an empty disk. Built-in experiments then wipe nodes. */
   readonly mayLoseDisk?: boolean;
+  /** Whether a node may come back from an old copy of its disk. */
+  readonly mayRestoreBackup?: boolean;
 
   /** Fills `node.data`: for each node before any starts, and again after a lost disk. */
   initialize?(node: DatabaseNode, run: (command: ServerCommand) => Promise<void>): unknown;
+  /** Gives the copy of a node's data in `node.data` new keys, so that it runs as a stranger. */
+  newIdentity?(node: DatabaseNode, run: (command: ServerCommand) => Promise<void>): unknown;
   /** Called for each start, and for plans: it must have no side effect. */
   start(node: DatabaseNode): ServerCommand;
   /** Connects to this address alone. The driver must not retry, reconnect or discover other nodes. */
@@ -79,7 +83,9 @@ const shape = {
   tolerates: count(0),
   refusesRoot: z.boolean('must be true or false').optional(),
   mayLoseDisk: z.boolean('must be true or false').optional(),
+  mayRestoreBackup: z.boolean('must be true or false').optional(),
   initialize: method.optional(),
+  newIdentity: method.optional(),
   start: method,
   connect: method,
   close: method.optional(),

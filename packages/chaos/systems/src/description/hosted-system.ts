@@ -31,6 +31,7 @@ import { sender } from '../http/sender.ts';
 import { Session } from '../http/session.ts';
 import { storeOperationsIn } from '../http/store-operations.ts';
 import { loadTls } from '../http/tls.ts';
+import { chainWasRead, whyNoBlock, withChain } from '../operations/chain.ts';
 import { workloadsOf } from '../operations/operations.ts';
 import { nameOf } from '../operations/perform.ts';
 import { withSlowRequests } from '../operations/slow.ts';
@@ -42,6 +43,7 @@ import { termsOf } from '../system/terms.ts';
 import { answersUnderstood } from '../system/understood.ts';
 import { MOST_PRINTED } from './services/prepare.ts';
 import { storeClient } from './store/client.ts';
+import { TRY_CONFLICT, whyConflictPasses } from './store/conflicts.ts';
 import { operationsOver } from './store/operations.ts';
 
 /** Adds the clients and checks of a description to its hosting. */
@@ -50,7 +52,7 @@ export function hostedSystem(
   hosting: Hosting,
   secrets = hosting.secrets ?? new Set<string>(),
 ): OwnSystem & { readonly checks: readonly Checker[] } {
-  const { name, version, login, setup, rate, read, write, cas, mismatch, ready, leader } = requests;
+  const { name, version, login, setup, rate, read, write, cas, mismatch, ready, leader, chain } = requests;
   const { target, directory, hint, program, experiments = [], metrics = [] } = hosting;
   const headers = { ...hosting.headers, ...requests.headers };
   const wanted = placeholdersOf(requests);
@@ -129,7 +131,7 @@ export function hostedSystem(
           : split(({ key }) => isItemKey(key), ofItems, named(httpClient(ofStore, route), naming));
         if (Object.keys(operations).length === 0) return usual;
         const further = named(storeClient({ ...ofStore, operations, promises }, route), naming);
-        return split((operation) => nameOf(operation, operations) in operations, further, usual);
+        return split((one) => one.f === TRY_CONFLICT || nameOf(one, operations) in operations, further, usual);
       },
       observe: async (node, endpoint, withinMs) =>
         hosting.tests === undefined && servers.some(({ index }) => index === node.index)
@@ -143,6 +145,7 @@ export function hostedSystem(
     ...target,
     ...terms,
     promises,
+    ...(chain && withChain(chain.accusedAt !== undefined)),
     ...(requests.slow && withSlowRequests(target)),
     keys: {
       ...(!isApplication && keysOfStores),
@@ -164,21 +167,24 @@ export function hostedSystem(
     preflight: async (request) =>
       (await withinOutside(application, request.cluster, () =>
         request.workload.name === ITEMS ? firstItems(application, request) : conventions.tried(() => readBack(request)),
-      )) ?? observer.whyNoLeader(request),
+      )) ??
+      (await whyConflictPasses(requests, keysOfStores[request.workload.name], request)) ??
+      (chain ? await whyNoBlock(request) : null) ??
+      observer.whyNoLeader(request),
     described: () => ({ application, isApplication, secrets, stepListeners }),
   };
   return {
     target: whole,
     ...(program === undefined ? {} : { program }),
     operations: ['read', 'write', ...(cas === undefined ? [] : ['cas'])],
-    checks: [answersUnderstood(), noMisplacedValues()],
+    checks: [answersUnderstood(), noMisplacedValues(), ...(chain ? [chainWasRead()] : [])],
     experiments,
     metrics,
   };
 }
 
 /** For `Target.keys`. */
-const keysOfStores = {
+const keysOfStores: Readonly<Record<string, string>> = {
   ...Object.fromEntries(
     Object.entries({
       write: ['register', 'set'],

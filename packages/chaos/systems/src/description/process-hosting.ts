@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { AttachedCommand, Experiment, PrepareRequest } from '@qflow/core';
+import { type AttachedCommand, type Experiment, type PrepareRequest, usualTolerance } from '@qflow/core';
 import type { AttachOptions } from '../command/attached.ts';
 import { command } from '../command/command.ts';
-import type { DeployOptions } from '../command/deployed.ts';
+import { type DeployOptions, keysOfOffers, offersOf } from '../command/deployed.ts';
 import { rollingUpgrade } from '../experiments/upgrade/rolling-upgrade.ts';
 import type { Hosting, HostingKind } from '../http/hosting.ts';
 import { type Called, calledAt } from '../http/leader.ts';
@@ -25,7 +25,7 @@ export function processHosting(system: WrittenSystem, base: string): Hosting {
     target: {
       ...target,
       ...(hasPeers(system) && { hasPeers: true }),
-      ...(start && { keys: { 'disks.wipe': 'mayLoseDisk: true' } }),
+      ...(start && { offers: offersOf(system), keys: keysOfOffers }),
       prepare: async (request) => target.prepare(ipv6 ? onIpv6(request) : request),
     },
     env: { ...system.env, ...system.tests?.env },
@@ -45,7 +45,7 @@ function nodesHosting(system: WrittenSystem, directory: string): Hosting {
   const { nodes, called, experiments } = nodesOf(system, directory);
   const target = command({
     ...('attach' in nodes ? {} : { size: Number(system.nodes) }),
-    tolerance: (size) => tolerates ?? Math.floor((size - 1) / 2),
+    tolerance: (size) => tolerates ?? usualTolerance(size, system.byzantine),
     nodes,
   });
   return {
@@ -97,7 +97,6 @@ function nodesOf(system: WrittenSystem, directory: string): Nodes {
       listensAt: (place) => `${system.tls === undefined ? 'http' : 'https'}://${place.address()}`,
       labels,
       ...(system.port === undefined ? {} : { port: system.port }),
-      mayLoseDisk: system.mayLoseDisk === true,
     },
     called: () => calledAt(places),
     experiments: rolling === undefined ? [] : [rolling.experiment],

@@ -35,6 +35,8 @@ export const writtenSystemSchema = z
     ...formationKeys,
     /** A node may come back with an empty disk, so built-in experiments wipe nodes. */
     mayLoseDisk: z.boolean('must be true or false').optional(),
+    /** A node may come back from an old copy of its disk. */
+    mayRestoreBackup: z.boolean('must be true or false').optional(),
     /** Run in turn, once in each deployment, after the dependencies are ready. */
     before: commandsSchema.optional(),
     /** `before` changes only `{data}` and the presets, and a deployment that passed may serve the next experiment. */
@@ -90,7 +92,8 @@ export const writtenSystemSchema = z
       refuse('downgrade', 'says whether nodes change back after "upgrade", which is not there');
     if (Array.isArray(nodes)) {
       if (start !== undefined) refuse('start', 'these nodes run already; say it at each node, where it may be killed');
-      if (description.mayLoseDisk) refuse('mayLoseDisk', 'these nodes run already, and their disks are never wiped');
+      for (const key of ['mayLoseDisk', 'mayRestoreBackup'] as const)
+        if (description[key]) refuse(key, 'these nodes run already, and their disks are never wiped');
       if (ipv6 !== undefined) refuse('ipv6', 'these nodes run already; write their "url" as http://[::1]:8080');
       if (upgrade !== undefined)
         refuse('upgrade', 'these nodes run already, and only those that a run starts are upgraded');

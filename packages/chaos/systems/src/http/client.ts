@@ -5,7 +5,7 @@ import type { Conventions } from './conventions.ts';
 import type { Elements } from './elements.ts';
 import { type Route, serversInTurn } from './in-turn.ts';
 import type { RequestTemplate } from './request-template.ts';
-import { outcomeOfCas, outcomeOfRead, outcomeOfWrite, transcriptOf } from './responses.ts';
+import { type Mismatch, outcomeOfCas, outcomeOfRead, outcomeOfWrite, transcriptOf } from './responses.ts';
 import { exchangeOf, type SenderOptions, type Sent, sender } from './sender.ts';
 
 /** How a system is asked, by the names of operations. */
@@ -21,7 +21,7 @@ export interface HttpClientOptions extends SenderOptions {
   readonly elements: Elements;
   readonly conventions?: Conventions | undefined;
   /** Part of the response to a cas where another value is there. */
-  readonly mismatch?: string | undefined;
+  readonly mismatch?: Mismatch | undefined;
 }
 
 /** Speaks HTTP by templates. */

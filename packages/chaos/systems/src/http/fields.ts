@@ -18,6 +18,14 @@ export const valueAt = (document: Json, path: string): Json | undefined =>
     document,
   );
 
+/** The texts and numbers at a path in which `*` stands for each item of a list, as in `votes.*.signer`. A list at its end counts item by item. */
+export function textsAt(document: Json, path: string): readonly string[] {
+  const reached = path
+    .split('*')
+    .reduce<readonly Json[]>((values, part) => values.flatMap((value) => valueAt(value, part) ?? []), [document]);
+  return reached.flatMap((value) => (isComposite(value) || value === '' ? [] : String(value)));
+}
+
 /** The paths of a document's leaves, with their values. A list counts as a leaf. */
 export const leavesOf = (document: Json, path = ''): readonly (readonly [string, Json])[] =>
   isComposite(document) && !Array.isArray(document)

@@ -11,6 +11,7 @@ export const placeholders: Readonly<Record<string, string>> = {
   '{nodes}': 'HOST:PORT of all nodes, this one included; {nodes:USE} with a further port',
   '{name}': 'n1, n2, …',
   '{number}': '1, 2, …',
+  '{index}': '0, 1, …',
   '{data}': 'a directory of its own, empty at first',
 };
 
@@ -60,6 +61,7 @@ const lookups = new Map<string, (node: NodePlace, use?: string) => string | numb
   ['nodes', (node, use) => node.nodes.map(({ address }) => address(use)).join(',')],
   ['name', (node) => node.name],
   ['number', (node) => node.index + 1],
+  ['index', (node) => node.index],
   ['data', (node) => node.data],
 ]);
 

@@ -30,6 +30,8 @@ export interface PlainRequest {
 
 const methods = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE'];
 const requestScope: PlaceholderScope = { form: /^(key|value|expected|uuid|[^.:]+\.[^:]+)$/ };
+/** Only the request for a block has `{height}`. In any other it may select a field of GraphQL. */
+const fillingScope: PlaceholderScope = { form: new RegExp(`^height$|${requestScope.form.source}`) };
 /** These placeholders also count after a dollar, as in the price `${value}`, and a request is sent while they have no value. */
 const basic = /^((key|value|expected)(\.base64)?|(write|login)\.[^:]+)$/;
 /** Takes misspelt placeholders too, so that they can be reported. `${name}` belongs to a template of the server's. */
@@ -80,7 +82,7 @@ export const allHolesOf = (template?: RequestTemplate): readonly string[] =>
 export function requestFor(template: RequestTemplate, filling: Filling): PlainRequest {
   const { method, path, body } = template;
   const fill = (text: string, lookUp: (placeholder: Placeholder) => string): string =>
-    fillPlaceholders(text, requestScope, (one) =>
+    fillPlaceholders(text, fillingScope, (one) =>
       basic.test(one.inner) || (one.inner in filling && counts(one, text, isGraphQl(template)))
         ? lookUp(one)
         : undefined,

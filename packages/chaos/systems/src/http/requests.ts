@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { termsSchema } from '../system/terms.ts';
+import { chainSchema } from './chain.ts';
 import { namedCommandsSchema } from './command-schema.ts';
 import { operationsSchema } from './operations.ts';
 import { outsideSchema } from './outside.ts';
@@ -19,6 +20,8 @@ export const asking = (example: string) =>
   });
 
 const names = (wanted: string) => z.array(z.string(wanted).min(1, wanted).max(256), wanted).max(256);
+
+const text = z.string().min(1);
 
 const atOnce = 'must be how many nodes may be lost at once';
 
@@ -45,9 +48,10 @@ export const requestsSchema = z.object({
   setup: stepsSchema('POST /shops').optional(),
   cas: request('POST /{key}?from={expected} {value}').optional(),
   ...storeOperationKeys,
+  chain: chainSchema.optional(),
   ...responseKeys,
   /** Part of the response to a cas where another value is there, beside 409 and 412. */
-  mismatch: z.string().min(1).optional(),
+  mismatch: z.union([text, z.strictObject({ without: text })], 'must be a text, or { without: TEXT }').optional(),
   /** For HTTPS. With it, nodes that the run starts are reached over HTTPS. */
   tls: tlsSchema.optional(),
   headers: headersSchema.default({}),
@@ -56,7 +60,7 @@ export const requestsSchema = z.object({
   /** Answered with the name or an address of the node that leads, or by that node alone. */
   leader: asking('GET /leader').optional(),
 
-  /** How many faulty nodes it promises to survive. Absent: fewer than half. */
+  /** How many faulty nodes it promises to survive. Absent: fewer than half, or with `byzantine` than a third. */
   tolerates: z.int(atOnce).min(0, atOnce).optional(),
   ...termsSchema.shape,
   promises: termsSchema.shape.promises.unwrap().extend(applicationPromises).optional(),

@@ -77,19 +77,22 @@ export function outcomeOfWrite(
   return { ...outcome, exchange: { request: `${asked.method} ${asked.path}`, response: briefOf(answer), status } };
 }
 
-/** Whether the condition of a write did not hold. @param mismatch the text that says so in this system */
-export const isConflict = (answer: Answer, mismatch?: string): boolean =>
-  [409, 412].includes(answer.status) ||
-  (mismatch === undefined
-    ? isSuccess(answer) && reportsMismatch(parseBody(answer.text))
-    : says('store', answer, mismatch));
+/** The text by which a system says that a condition did not hold, or the text that its response then lacks. */
+export type Mismatch = string | { readonly without: string };
 
-/** @param mismatch part of the response where another value is there */
+/** Whether the condition of a write did not hold. */
+export function isConflict(answer: Answer, mismatch?: Mismatch): boolean {
+  if ([409, 412].includes(answer.status)) return true;
+  if (typeof mismatch === 'string') return says('store', answer, mismatch);
+  if (!isSuccess(answer)) return false;
+  return mismatch === undefined ? reportsMismatch(parseBody(answer.text)) : !answer.text.includes(mismatch.without);
+}
+
 export function outcomeOfCas(
   answer: Exchange,
   asked: PlainRequest,
   value: readonly Json[],
-  mismatch?: string,
+  mismatch?: Mismatch,
   conventions = new Conventions(),
 ): Outcome {
   if (answer.came !== 'answer') return failureOf('store', answer, asked, 'info');

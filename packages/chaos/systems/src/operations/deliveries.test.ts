@@ -20,7 +20,11 @@ function bus(bug?: Bug): (node: number) => Operations<RunClock> {
   let settled = -1;
   return (node) => ({
     async publish(clock, _, message) {
-      const length = log.push({ message, node, clock: bug === 'forgets its clock' && log.length === 60 ? 1 : log.length });
+      const length = log.push({
+        message,
+        node,
+        clock: bug === 'forgets its clock' && log.length === 60 ? 1 : log.length,
+      });
       clock.sleep(300).then(() => {
         settled = length;
       });

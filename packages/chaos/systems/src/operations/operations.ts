@@ -1,5 +1,5 @@
 import type { Json } from '@qflow/checkers';
-import { nearest } from '@qflow/core';
+import { type ChainBlock, nearest } from '@qflow/core';
 
 type Nothing = null | undefined;
 
@@ -68,6 +68,11 @@ export interface Operations<Connection> {
   put?(connection: Connection, content: string): Promise<string>;
   get?(connection: Connection, hash: string): Promise<string | Nothing>;
 
+  /** The block that this node has finalised at a height, from 1 on. Nothing while it has none. */
+  block?(connection: Connection, height: number): Promise<ChainBlock | Nothing>;
+  /** The key by which blocks name this node. */
+  signer?(connection: Connection): Promise<string>;
+
   /** Any request that occupies the server for a second or more. */
   slow?(connection: Connection): Promise<unknown>;
 }
@@ -96,6 +101,8 @@ const groups: readonly { readonly needs: readonly Name[]; readonly workloads: re
   { needs: ['insert', 'entries', 'rename', 'title'], workloads: ['documents'] },
   { needs: ['put', 'get'], workloads: ['blocks'] },
   { needs: ['slow'], workloads: [] },
+  { needs: ['block'], workloads: [] },
+  { needs: ['block', 'signer'], workloads: [] },
 ];
 const names = [...new Set(groups.flatMap(({ needs }) => needs))];
 

@@ -4,6 +4,7 @@ import { notUnderstood } from '../system/understood.ts';
 import type { Context } from './context.ts';
 import { Aborted, type Operations } from './operations.ts';
 import {
+  blockOf,
   booleanOf,
   deliveredOf,
   elementsOf,
@@ -47,7 +48,19 @@ export function nameOf({ f, key }: PlannedOperation, { insert }: Operations<neve
   return f === 'drain' ? 'messages' : (f as keyof Operations<never>);
 }
 
-const ofOwnNode = ['publish', 'deliveries', 'insert', 'entries', 'rename', 'title', 'put', 'get', 'slow'];
+const ofOwnNode = [
+  'publish',
+  'deliveries',
+  'insert',
+  'entries',
+  'rename',
+  'title',
+  'put',
+  'get',
+  'slow',
+  'block',
+  'signer',
+];
 
 /** Whether the operation is about the client's own node, so that no other may get it. */
 export const staysAtNode = (operation: PlannedOperation, operations: Operations<never>): boolean =>
@@ -55,7 +68,7 @@ export const staysAtNode = (operation: PlannedOperation, operations: Operations<
 
 /** Whether a missing response is a sure failure. */
 export const changesNothing = (operation: PlannedOperation): boolean =>
-  onlyReads(operation) || ['deliveries', 'entries', 'title', 'fetch'].includes(operation.f);
+  onlyReads(operation) || ['deliveries', 'entries', 'title', 'fetch', 'block', 'signer'].includes(operation.f);
 
 /** The content of the block `b7/4096` is the run's value `b7`, filled up to that size. */
 function contentOf(key: string, { naming }: Context): string {
@@ -143,6 +156,10 @@ async function resultOf<Connection>(
       const content = textOf(name, await system.get(connection, hash));
       return content === null ? null : content === contentOf(key, context) ? 'right' : 'wrong';
     }
+    case 'block':
+      return blockOf(await system.block(connection, Number(value)));
+    case 'signer':
+      return idOf(name, await system.signer(connection));
     case 'slow':
       await system.slow(connection);
       return null;

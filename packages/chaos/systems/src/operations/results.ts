@@ -34,6 +34,14 @@ export const deliveredOf = (result: unknown): readonly Exclude<Delivered, string
   deliveredSchema.safeParse(result).data ??
   wrong('deliveries', result, 'an array of strings, or of { message, clock }');
 
+const keysSchema = z.array(z.string()).exactOptional();
+const blockSchema = z.object({ digest: z.string().min(1), accused: keysSchema, signers: keysSchema });
+
+export const blockOf = (result: unknown = null): Json =>
+  result === null
+    ? null
+    : (blockSchema.safeParse(result).data ?? wrong('block', result, 'null, or { digest, accused?, signers? }'));
+
 export const booleanOf = (operation: string, result: unknown): boolean =>
   typeof result === 'boolean' ? result : wrong(operation, result, 'true or false');
 

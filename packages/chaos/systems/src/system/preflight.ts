@@ -65,8 +65,11 @@ export function blameOf({ exchange }: Outcome, key: string): Blame {
 
 type OfWorkload = Preflight & { readonly workload: Pick<Workload, 'finalReads' | 'converges'> };
 
-/** Waits until every server takes a write, and a read before and after it. Resolves with the reason why one does not, or null. */
-export async function whyNotServing(preflight: OfWorkload): Promise<string | null> {
+/**
+ * Waits until every server takes a write, and a read before and after it. Resolves with the reason why one does not, or null.
+ * @param onRejected is called where a server has responded, and the fault lies with the request
+ */
+export async function whyNotServing(preflight: OfWorkload, onRejected?: () => void): Promise<string | null> {
   const { cluster, workload, withinMs } = preflight;
   const reads = workload.finalReads().slice(0, 1);
   async function failureAt(node: ClusterNode, attempt: number): Promise<Failure | null> {
@@ -74,6 +77,7 @@ export async function whyNotServing(preflight: OfWorkload): Promise<string | nul
       const outcome = await send(operation, preflight, node);
       if (outcome.type === 'ok' || outcome.error === REFUSED) continue;
       if (outcome.cause === 'not-understood' || isLoginRejected(outcome)) {
+        onRejected?.();
         if (isLoginRejected(outcome)) preflight.blame?.(blameOf(outcome, 'login'));
         return { progress: 'rejected', reason: outcome.error };
       }
@@ -248,7 +252,7 @@ function readUntilVisible(step: Step, preflight: Preflight): Promise<Transcribed
 }
 
 /** The read-back uses the first node alone: whether nodes share their data is a question for the experiment. */
-async function send(
+export async function send(
   { f, key, value }: PlannedOperation,
   { cluster, workload, signal }: Preflight,
   node = cluster.nodes[0]!,

@@ -23,6 +23,8 @@ const lines = z
 
 /** The guarantees and the pace of a system, with the same keys in a file and in code. */
 export const termsSchema = z.object({
+  /** The nodes that it tolerates may be Byzantine. */
+  byzantine: z.boolean('must be true or false').optional(),
   promises: z
     .strictObject({
       consistency: z.enum(['linearizable', 'eventual'], 'must be linearizable or eventual').optional(),
@@ -32,6 +34,8 @@ export const termsSchema = z.object({
       fencing: z.boolean('must be true or false').optional(),
       broadcast: z.enum(broadcastLevels, `must be one of ${broadcastLevels.join(', ')}`).optional(),
       logicalClocks: z.boolean('must be true or false').optional(),
+      /** Longest time from evidence against a node until no block has its signature any more. */
+      quarantine: time.optional(),
       /** Longest time without service after the leader is lost. */
       failover: time.optional(),
       /** Longest time from the end of a fault until the system serves steadily and has converged. */
@@ -50,7 +54,8 @@ export const termsSchema = z.object({
 
 export type WrittenTerms = Readonly<z.input<typeof termsSchema>>;
 
-export function termsOf({ promises = {}, startsWithin, timeout, rate, logLines }: z.output<typeof termsSchema>): Terms {
+export function termsOf(written: z.output<typeof termsSchema>): Terms {
+  const { byzantine, promises = {}, startsWithin, timeout, rate, logLines } = written;
   return {
     promises: {
       consistency: promises.consistency,
@@ -60,6 +65,7 @@ export function termsOf({ promises = {}, startsWithin, timeout, rate, logLines }
       fencing: promises.fencing,
       broadcast: promises.broadcast,
       logicalClocks: promises.logicalClocks,
+      quarantineMs: promises.quarantine,
       failoverMs: promises.failover,
       withinMs: promises.within,
     },
@@ -67,6 +73,7 @@ export function termsOf({ promises = {}, startsWithin, timeout, rate, logLines }
     timeoutMs: timeout,
     ratePerSecond: rate,
     ...(logLines && { logLines }),
+    ...(byzantine && { toleratesByzantine: true }),
   };
 }
 

@@ -46,7 +46,10 @@ export async function runInMemory(
       );
     return named({ apply, close() {} }, naming);
   }
-  const environment: Environment = { ...fake, deploy: async (request) => ({ ...(await fake.deploy(request)), client }) };
+  const environment: Environment = {
+    ...fake,
+    deploy: async (request) => ({ ...(await fake.deploy(request)), client }),
+  };
   const checks = written.checks.filter((check) => !needFaults.includes(check.name));
   const catalogue = [{ ...written, timeline: [], harmMs: 4_000, checks, workload: { ...written.workload, ...load } }];
   const fixed = { names: [written.name], seed: 1, runId: 'test', version: '0', reporters: [], place: memoryPlace() };

@@ -19,22 +19,22 @@ import { ofResources } from './resources.ts';
 
 /** The experiments that need knowledge of Qflow's protocol. */
 export const protocolExperiments: readonly Experiment[] = [
-  byzantineBehaviour,
   wasmLimits,
-  equivocation,
   thresholdSignatures,
-  stalling,
   forgedMessages,
   incorrectResults,
-  containment,
-  sybil,
-  eclipse,
-  historyRewriting,
 ];
+
+/** Qflow's nodes can lie inside the protocol, also in simulation. So these take the place of the common experiments of their names. */
+const withOwnLies = [byzantineBehaviour, equivocation, stalling, containment, sybil, eclipse, historyRewriting];
 
 const additions = { ...ofNodes, ...ofNetwork, ...ofResources, ...ofDistributed };
 const extended = new Map<object, Experiment>(
-  commonExperiments.map((common) => [common, withAdditions(common, additions[common.name]?.(common) ?? {})]),
+  commonExperiments.map((common) => [
+    common,
+    withOwnLies.find(({ name }) => name === common.name) ??
+      withAdditions(common, additions[common.name]?.(common) ?? {}),
+  ]),
 );
 
 /** For `Target.extend`. */

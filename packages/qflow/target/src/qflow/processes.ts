@@ -62,6 +62,7 @@ export function prepareProcesses(
         arguments: [...program.arguments, 'node', '--config', node.configurationFile, '--exit-with-parent'],
         environment: nodeEnvironment,
         dataDirectory: node.dataDirectory,
+        ownDirectory: node.directory,
         logFile: join(node.dataDirectory, `${consensusLogName}.log`),
         eventsFile: node.eventsFile,
         ...harmFilesIn(node.directory),

@@ -1,4 +1,4 @@
-import type { Target } from '@qflow/core';
+import { STRANGERS, type Target } from '@qflow/core';
 import { qflowExtension, withQflowsAdditions } from '@qflow/plugin';
 import { ownLabels } from '@qflow/systems';
 import { knobs } from './knobs.ts';
@@ -27,6 +27,9 @@ export function qflow(options: QflowOptions = {}): Target {
       'everything',
     ],
     tolerance: (validators) => Math.floor((validators - 1) / 3),
+    toleratesByzantine: true,
+    refuses: ({ needs }) =>
+      needs.includes(STRANGERS) ? 'a node of Qflow runs only as a member; use the fault "strangers"' : null,
     extension: qflowExtension,
     extend: withQflowsAdditions,
     reports,

@@ -73,7 +73,7 @@ export class Supervisor {
 
   unexpectedExits({ events }: History): readonly UnexpectedExit[] {
     return events.flatMap((event) => {
-      if (!isNodeEvent(event) || event.event !== 'process-exited') return [];
+      if (!isNodeEvent(event) || event.event !== 'process-exited' || !event.honest) return [];
       const { unexpected: how } = (event.value ?? {}) as { readonly unexpected?: unknown };
       return typeof how === 'string' && !this.#isPlanned(event.node, event.time) ? [{ event, how }] : [];
     });
@@ -161,7 +161,7 @@ export class Supervisor {
     } catch (error) {
       if (error instanceof NodeDidNotStart && error.failure !== null && (cluster.uncared?.() ?? null) === null) {
         this.#failedRestarts.set(undo.node, error);
-        if (this.#isExcusing) this.#excused.add(undo.node);
+        if (this.#isExcusing || cluster.byzantine?.has(undo.node)) this.#excused.add(undo.node);
         else this.#options.onFailedRestart(error);
       }
       throw error;

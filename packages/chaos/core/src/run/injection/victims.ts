@@ -5,7 +5,7 @@ import { select, TooFewLeft } from '../../cluster/select.ts';
 import { servicesOf } from '../../cluster/services.ts';
 import { belongTogether } from '../../experiment/belong-together.ts';
 import { cutOff } from '../../experiment/cut-off-nodes.ts';
-import { plannedEndMs } from '../../experiment/schedule.ts';
+import { harmsVictims, plannedEndMs } from '../../experiment/schedule.ts';
 import { HarmForbidden, spare } from '../../safety/admission.ts';
 import { admitByService, BlastRadiusExceeded, besideOthers, type Radius } from '../../safety/gate.ts';
 import { isByName, NodeIsAwaited } from './armed-stop.ts';
@@ -55,6 +55,8 @@ export class Victims {
   readonly #turn = { next: 0 };
   /** Links that a running fault cuts. */
   readonly #cuts = new Map<Injection, readonly DirectedLink[]>();
+  /** Nodes that are Byzantine for good. They count against every later Byzantine fault. */
+  readonly #corrupted = new Set<string>();
 
   constructor(options: VictimsOptions, bounds: VictimsBounds) {
     this.#options = options;
@@ -127,6 +129,9 @@ export class Victims {
     const spared = new Set([...stopped.filter((name) => !this.#harmed.has(name)), ...protectedNodes]);
     const { loggedBy } = injection;
     const isFree = loggedBy !== undefined && !spared.has(loggedBy.name) && !this.#harmed.has(loggedBy.name);
+    const corrupted = fault.byzantine === undefined ? [] : [...this.#corrupted];
+    const isCorruptionSpent = corrupted.length > 0 && corrupted.length >= cluster.tolerance;
+    if (isCorruptionSpent) for (const { name } of cluster.nodes) if (!corrupted.includes(name)) spared.add(name);
     const victims = await select(cluster, isFree ? preferring(loggedBy, fault.nodes, cluster) : fault.nodes, {
       // Whoever is healed meanwhile may lead from then on.
       harmed: { has: (name) => spared.has(name) || this.#harmed.has(name) || this.#isArmed(name) },
@@ -138,13 +143,19 @@ export class Victims {
     });
 
     const cuts = fault.cuts?.(cluster, victims);
-    const own = cuts === undefined ? victims : [];
+    const own = harmsVictims(fault) ? victims : [];
     const isArmed = 'when' in entry.starts;
     if (isByName(fault.nodes)) await this.#waitsForNobody(isArmed ? victims : own, injection);
     const returning = await this.#returning.names(new Set([...stopped, ...this.#harmed.keys()]), this.#cuts.size > 0);
     const isAlone = stopped.length + this.#harmed.size + returning.length + this.#cuts.size === 0;
     // No await between the count and the reservation: two entries that start together see each other.
-    const down = new Set([...stopped, ...this.#harmed.keys(), ...returning, ...own.map(({ name }) => name)]);
+    const down = new Set([
+      ...stopped,
+      ...this.#harmed.keys(),
+      ...returning,
+      ...corrupted,
+      ...own.map(({ name }) => name),
+    ]);
     const services = servicesOf(cluster);
     const apartBy = (cut: readonly DirectedLink[]): readonly string[] =>
       services.flatMap(({ nodes: names, tolerance }) => cutOff({ names, cut, down, quorum: names.length - tolerance }));
@@ -160,7 +171,11 @@ export class Victims {
     for (const { name } of own) this.#harmed.set(name, [...(this.#harmed.get(name) ?? []), injection]);
     if (cuts !== undefined) this.#cuts.set(injection, cuts);
     if (isArmed) this.#armed.set(injection, victims);
-    injection.harmed = cuts === undefined ? own.map(({ name }) => name) : apartBy(cuts);
+    injection.harmed = harmsVictims(fault) ? own.map(({ name }) => name) : apartBy(cuts!);
+    for (const { name } of fault.byzantine && cluster.byzantine ? victims : []) {
+      cluster.byzantine!.add(name);
+      if (fault.byzantine === 'for-good') this.#corrupted.add(name);
+    }
     if (label !== undefined) this.#hit.set(label, victims);
     return victims;
   }
@@ -223,15 +238,16 @@ export class Victims {
   }
 
   release(injection: Injection): void {
-    if (injection.opportunity.entry.fault.cuts !== undefined) {
-      this.#cuts.delete(injection);
-      return;
-    }
+    this.#cuts.delete(injection);
+    if (!harmsVictims(injection.opportunity.entry.fault)) return;
     this.#returning.add(injection.victims);
     for (const { name } of injection.victims) {
       const left = (this.#harmed.get(name) ?? []).filter((other) => other !== injection);
       if (left.length === 0) this.#harmed.delete(name);
       else this.#harmed.set(name, left);
+      const isByzantine =
+        this.#corrupted.has(name) || left.some(({ opportunity }) => opportunity.entry.fault.byzantine);
+      if (!isByzantine) this.#options.cluster.byzantine?.delete(name);
     }
   }
 }

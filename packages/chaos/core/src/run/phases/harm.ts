@@ -10,6 +10,7 @@ import { tellLinks } from './tell-links.ts';
 /** The harm window: workload, timeline and monitor side by side. Ends early when the run is cut short. */
 export async function harm(stage: Stage): Promise<void> {
   const { cluster, schedule, experiment, settings, rules, probes, cut } = stage;
+  for (const { fault } of experiment.timeline) if (fault.beforeTimeline) await fault.beforeTimeline(cluster);
   const rounds = roundsIn(stage);
   const harmMs = rounds.windowMs;
   stage.enter('harm', harmMs);

@@ -1,5 +1,5 @@
 import type { ClusterNode, Observation } from '../../cluster/cluster.ts';
-import { serversOf } from '../../cluster/services.ts';
+import { ofHonestNodes, serversOf } from '../../cluster/services.ts';
 import { isServed } from '../../workloads/driver.ts';
 import type { FalseHealth, Stage } from '../stage.ts';
 
@@ -17,7 +17,9 @@ export async function untilAllReady(stage: Stage): Promise<boolean> {
   const withinMs = experiment.recovery.withinMs + stage.startsWithinMs;
   const endNs = cluster.clock.nowNs() + withinMs * 1e6;
   for (;;) {
-    const unready = (await cluster.observe(OBSERVE_WITHIN_MS)).filter(({ ready, answered }) => !(ready ?? answered));
+    const unready = ofHonestNodes(cluster, await cluster.observe(OBSERVE_WITHIN_MS)).filter(
+      ({ ready, answered }) => !(ready ?? answered),
+    );
     if (unready.length === 0) return true;
     if (cluster.clock.nowNs() >= endNs) {
       const missing = unready.map(whyUnready).join('; ');

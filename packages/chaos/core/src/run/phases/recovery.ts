@@ -1,4 +1,5 @@
 import type { Observation } from '../../cluster/cluster.ts';
+import { ofHonestNodes } from '../../cluster/services.ts';
 import { policyOf } from '../../experiment/run-policy.ts';
 import { lengthOf } from '../../metrics/outages.ts';
 import { isServed } from '../../workloads/driver.ts';
@@ -65,7 +66,7 @@ export async function recovery(stage: Stage): Promise<void> {
   // Where nobody asks, nobody is served.
   if (isQuiet) return;
   const progress = { firstServedAfterMs: firstServedAfterMs(stage, steps.fromMs), withinMs };
-  stage.liveness = livenessOf(progress, cluster, await cluster.observe(OBSERVE_WITHIN_MS));
+  stage.liveness = livenessOf(progress, cluster, ofHonestNodes(cluster, await cluster.observe(OBSERVE_WITHIN_MS)));
 }
 
 /** Whether the system serves again in time after a round, with every node back. A failure is recorded in the stage. */
@@ -81,7 +82,7 @@ export async function recoversBetweenRounds(stage: Stage): Promise<boolean> {
 
 /** A node that lost its disk votes again once the others have decided more, which they do not where nobody asks. */
 async function statesOf({ cluster, experiment }: Stage, isQuiet = false): Promise<readonly Observation[]> {
-  const observations = await cluster.observe(OBSERVE_WITHIN_MS);
+  const observations = ofHonestNodes(cluster, await cluster.observe(OBSERVE_WITHIN_MS));
   return experiment.workload.decidesNothing === true || isQuiet ? observations.map(withoutVotes) : observations;
 }
 

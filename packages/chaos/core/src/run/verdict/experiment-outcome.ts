@@ -37,6 +37,7 @@ import { budgetMetrics } from '../phases/ramp.ts';
 import { runMs } from '../phases/steady-service.ts';
 import type { Stage } from '../stage.ts';
 import { acceptedIn } from './accepted.ts';
+import { chainOf } from './chain.ts';
 import { diagnosed } from './diagnosis.ts';
 import { explained } from './explain.ts';
 import { failurePointsOf } from './failure-points.ts';
@@ -117,6 +118,11 @@ export function closing(
   const isMeasured = settings.metricsCollection && hasSamples;
   const patterns = patternsOf(history, run, stage.history.startNs(), experiment.workload.timeoutMs);
   const faults = checked(stage.injector.records(), history, stage).map((fault) => withSignal(fault, history, stage));
+  const showsChain =
+    request.target.hasChain ||
+    experiment.timeline.some(({ fault }) => fault.byzantine) ||
+    checks.some(({ name, verdict }) => name === 'agreement' && verdict === 'fail');
+  const chain = showsChain && chainOf(history, stage.history.startNs(), faults, stage.cluster);
 
   const detail: ExperimentOutcome['detail'] = {
     ...identity(request),
@@ -149,6 +155,7 @@ export function closing(
     },
     ...(isMeasured ? { series: seriesOf(run), seriesParts: seriesParts(run), outages: [...(outages(run) ?? [])] } : {}),
     ...(timings.recoveries.length > 0 && { recoveries: [...timings.recoveries] }),
+    ...(chain && { chain }),
     ...(patterns.length === 0 ? {} : { patterns }),
     ...(stage.abort === null ? {} : { abort: stage.abort }),
     residue: residue.map((finding) => ({ ...finding })),

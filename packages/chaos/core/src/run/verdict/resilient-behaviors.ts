@@ -12,6 +12,7 @@ const mechanisms: Readonly<Record<string, string>> = {
   observing: 'held back its votes until it was safe to vote',
   voting: 'votes again',
   evidence: 'recorded proof of misbehaviour',
+  accusation: 'put evidence of misbehaviour into the chain',
   'quorum-lost': 'turned degraded: it answers, and decides nothing',
   'circuit-opened': 'opened the circuit to a peer out of reach',
   'circuit-closed': 'closed the circuit to a peer that was back',

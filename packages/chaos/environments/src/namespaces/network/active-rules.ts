@@ -1,6 +1,8 @@
 import type { AppliedRule, LinkCounter, LinkTraffic } from '@qflow/core';
 import { serialQueue } from '@qflow/host/child';
+import { xorBy } from 'es-toolkit/array';
 import { inNetworkOf, run } from '../../deployment/linux/programs.ts';
+import type { Clones } from './clones.ts';
 import type { Namespaces } from './namespaces.ts';
 import {
   bridgeChange,
@@ -32,7 +34,7 @@ export interface Detour {
   counters(id: string): Promise<readonly LinkCounter[]>;
 }
 
-export function activeRules({ places, bridge, nodes, pidOf }: Namespaces, detour: Detour): ActiveRules {
+export function activeRules({ places, bridge, nodes, pidOf }: Namespaces, detour: Detour, clones: Clones): ActiveRules {
   const rules = new Map<string, AppliedRule>();
   /** Of rules that cut now and then: whole in between. */
   const whole = new Set<string>();
@@ -47,7 +49,13 @@ export function activeRules({ places, bridge, nodes, pidOf }: Namespaces, detour
   const all = (): readonly AppliedRule[] => [...rules.values()];
 
   async function enforceOnBridge(): Promise<void> {
-    const change = bridgeChange(all(), ({ id }) => !whole.has(id), places, bridgeCounters);
+    const change = bridgeChange(
+      all(),
+      ({ id }) => !whole.has(id),
+      places,
+      bridgeCounters,
+      (node) => clones.twinOf(node)?.port,
+    );
     await bridge.change(change.commands);
     bridgeCounters = change.counters;
   }
@@ -87,10 +95,20 @@ export function activeRules({ places, bridge, nodes, pidOf }: Namespaces, detour
 
   /** The connections that a new rule is to break are broken now, and not with their next byte. */
   async function breakConnections(rule: AppliedRule): Promise<void> {
+    await Promise.all(onLinks([rule], 'receiver').map(({ link }) => breakAt(pidOf(places.of(link.to)), link.from)));
+  }
+
+  const breakAt = (pid: number, peer: string) =>
+    run([...inNetworkOf(pid), 'ss', '-K', '-t', '-n', 'dst', places.of(peer).address]);
+
+  /** A peer that moves between a node and its twin has to dial again. Its old connections would take long to time out. */
+  async function breakMoved(before: AppliedRule | undefined, after: AppliedRule | undefined): Promise<void> {
+    const ofTwins = (rule?: AppliedRule) => rule?.links.filter(({ from }) => rule.twins?.includes(from)) ?? [];
+    const moved = xorBy(ofTwins(before), ofTwins(after), ({ from, to }) => `${from} ${to}`);
     await Promise.all(
-      onLinks([rule], 'receiver').map(async ({ link }) => {
-        const at = inNetworkOf(pidOf(places.of(link.to)));
-        await run([...at, 'ss', '-K', '-t', '-n', 'dst', places.of(link.from).address]);
+      moved.flatMap(({ from, to }) => {
+        const halves = [pidOf(places.of(from)), clones.twinOf(from)?.session.pid ?? []].flat();
+        return [...halves.map((pid) => breakAt(pid, to)), breakAt(pidOf(places.of(to)), from)];
       }),
     );
   }
@@ -154,6 +172,7 @@ export function activeRules({ places, bridge, nodes, pidOf }: Namespaces, detour
     endTurns(id);
     rules.delete(id);
     await enforce(before);
+    await breakMoved(before, undefined);
   }
 
   return {
@@ -168,6 +187,7 @@ export function activeRules({ places, bridge, nodes, pidOf }: Namespaces, detour
         try {
           await enforce(rule);
           await breakConnections(rule);
+          await breakMoved(before, rule);
         } catch (error) {
           await remove(rule.id).catch(() => undefined);
           throw error;

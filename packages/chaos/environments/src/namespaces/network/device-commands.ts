@@ -1,4 +1,4 @@
-import { control, controlAddressOf, type Place, type Places } from './places.ts';
+import { control, controlAddressOf, controlAddressOfClone, type Place, type Places } from './places.ts';
 
 // What is said to `ip -batch`, one command a line. The bridge lives in a namespace of its own, so nothing that nodes are in
 // can change it. Neighbours are written down and IPv6 has no addresses: nothing travels but what programs say.
@@ -63,6 +63,47 @@ export const clientsBatch = ({ nodes, clients }: Places): string =>
       `neigh replace ${controlAddressOf(index)} lladdr ${mac} dev ${control.device} nud permanent`,
     ]),
   );
+
+/**
+ * For the three namespaces that a clone touches. A twin has the addresses of its model, and stays off the bridge. A stranger has its own,
+ * and that of its model only to listen on. The framework reaches both over a device of their own.
+ */
+export function cloneBatches(
+  {
+    model,
+    own,
+    pid,
+    isTwin,
+  }: { readonly model: Place; readonly own: Place; readonly pid: number; readonly isTwin: boolean },
+  { nodes }: Places,
+): Readonly<Record<'bridge' | 'clients' | 'clone', string>> {
+  const { address, mac } = isTwin ? model : own;
+  const controlAddress = controlAddressOfClone(own.vni);
+  return {
+    bridge: lines(
+      `link add ${own.port} mtu ${mtuBytes} type veth peer name eth0 address ${mac} mtu ${mtuBytes} netns ${pid}`,
+      `link set ${own.port} addrgenmode none`,
+      `link set ${own.port} ${isTwin ? 'up' : 'master bridge up'}`,
+    ),
+    clients: lines(
+      `link add ${own.port} type veth peer name ${control.device} netns ${pid}`,
+      `addr add ${control.address} peer ${controlAddress} dev ${own.port}`,
+      `link set ${own.port} up`,
+    ),
+    clone: lines(
+      'link set lo up',
+      'link set eth0 addrgenmode none',
+      `addr add ${address}/24 dev eth0`,
+      ...(isTwin ? [] : [`addr add ${model.address}/32 dev lo`]),
+      `addr add ${controlAddress} peer ${control.address} dev ${control.device}`,
+      'link set eth0 up',
+      `link set ${control.device} up`,
+      ...nodes
+        .filter((other) => other !== model)
+        .map((other) => `neigh replace ${other.address} lladdr ${other.mac} dev eth0 nud permanent`),
+    ),
+  };
+}
 
 /** For the namespace of the bridge: the way to the packet switch, and a device on it for each place. */
 export const detoursBatch = ({ all }: Places, switchPid: number): string =>

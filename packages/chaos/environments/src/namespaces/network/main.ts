@@ -3,9 +3,12 @@ import type { AppliedRule, ProbeRequest } from '@qflow/core';
 import { serve } from '@qflow/host/child';
 import { forward, leadTo } from '../../deployment/gateway.ts';
 import type { Address } from '../../deployment/links/gate.ts';
+import type { NftSession } from '../../deployment/linux/nft-session.ts';
+import type { CloneRequest } from '../../deployment/network.ts';
 import { type ActiveRules, activeRules } from './active-rules.ts';
+import { Clones } from './clones.ts';
 import { type Namespaces, openNamespaces } from './namespaces.ts';
-import { apiPort, controlAddressOf, linkPort } from './places.ts';
+import { apiPort, controlAddressOf, controlAddressOfClone, linkPort } from './places.ts';
 import { openProber, type Prober } from './prober.ts';
 import { openDetour } from './route-to-switch.ts';
 import { fixedPortRules } from './ruleset.ts';
@@ -19,6 +22,7 @@ export type Way = 'clients' | 'control' | 'peers';
 interface Opened {
   readonly namespaces: Namespaces;
   readonly rules: ActiveRules;
+  readonly clones: Clones;
   readonly prober: Promise<Prober>;
 }
 
@@ -33,16 +37,32 @@ async function open(names: readonly string[]): Promise<Opened> {
     () => openProber(namespaces),
   );
   prober.catch(() => undefined);
-  const rules = activeRules(namespaces, {
-    enforce: async (all) => (await detour).enforce(all),
-    counters: async (id) => (await detour).counters(id),
-  });
-  return { namespaces, rules, prober };
+  const clones = new Clones(namespaces);
+  const rules = activeRules(
+    namespaces,
+    {
+      enforce: async (all) => (await detour).enforce(all),
+      counters: async (id) => (await detour).counters(id),
+    },
+    clones,
+  );
+  return { namespaces, rules, clones, prober };
 }
 
 function network(): Opened {
   if (opened === undefined) throw new Error('The network is not open yet');
   return opened;
+}
+
+/** Leads the two fixed ports of a namespace to the places where its program listens. */
+function lead(session: NftSession, link: Address, api: Address | null): Promise<void> {
+  const ways = [[linkPort, link] as const, ...(api === null ? [] : [[apiPort, api] as const])];
+  return session.change([
+    'flush chain ip ways coming',
+    ...ways.map(
+      ([port, to]) => `add rule ip ways coming iifname != lo tcp dport ${port} dnat to ${to.host}:${to.port}`,
+    ),
+  ]);
 }
 
 const methods = {
@@ -63,15 +83,14 @@ const methods = {
     const rules = fixedPortRules(port, places.nodes[index]!.address);
     await Promise.all(nodes.filter((_, caller) => caller !== index).map((node) => node.change(rules)));
   },
-  lead(index: number, link: Address, api: Address | null): Promise<void> {
-    const ways = [[linkPort, link] as const, ...(api === null ? [] : [[apiPort, api] as const])];
-    return network().namespaces.nodes[index]!.change([
-      'flush chain ip ways coming',
-      ...ways.map(
-        ([port, to]) => `add rule ip ways coming iifname eth0 tcp dport ${port} dnat to ${to.host}:${to.port}`,
-      ),
-    ]);
-  },
+  lead: (index: number, link: Address, api: Address | null) => lead(network().namespaces.nodes[index]!, link, api),
+  openClone: (request: CloneRequest) => network().clones.open(request),
+  serveClone: (number: number, server: Server): void =>
+    void leadTo(server, { host: controlAddressOfClone(number), port: apiPort }),
+  leadClone: (number: number, link: Address, api: Address | null) =>
+    lead(network().clones.get(number).session, link, api),
+  sentByClone: (number: number) => network().clones.sent(number),
+  closeClone: (number: number) => network().clones.close(number),
   apply: (rule: AppliedRule) => network().rules.apply(rule),
   remove: (rule: string) => network().rules.remove(rule),
   rules: () => network().rules.ids(),

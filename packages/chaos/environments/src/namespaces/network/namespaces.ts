@@ -30,13 +30,16 @@ export async function openNamespaces(names: readonly string[]): Promise<Namespac
   await Promise.all([
     run(['ip', '-batch', '-'], clientsBatch(places)),
     bridge.change([`add table ${bridgeTable}`]).then(() => bridge.change(bridgeBase(places))),
-    ...nodes.map(async (node, index) => {
-      const inside = inNetworkOf(node.pid);
-      await run([...inside, 'ip', '-batch', '-'], nodeBatch(index, places));
-      // Programs listen on the loopback device, and what comes for them over the network is led there.
-      await run([...inside, 'tee', '/proc/sys/net/ipv4/conf/all/route_localnet'], '1');
-      await node.change(receiverBase);
-    }),
+    ...nodes.map((node, index) => prepareReceiver(node, nodeBatch(index, places))),
   ]);
   return { places, bridge, nodes, pidOf };
+}
+
+/** Sets up the namespace in which the program of a node or a clone runs. @param batch for `ip -batch` */
+export async function prepareReceiver(session: NftSession, batch: string): Promise<void> {
+  const inside = inNetworkOf(session.pid);
+  await run([...inside, 'ip', '-batch', '-'], batch);
+  // Programs listen on the loopback device, and what comes for them over the network is led there.
+  await run([...inside, 'tee', '/proc/sys/net/ipv4/conf/all/route_localnet'], '1');
+  await session.change(receiverBase);
 }

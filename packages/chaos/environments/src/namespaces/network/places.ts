@@ -39,6 +39,11 @@ export const controlAddressOf = (index: number): string => `10.77.1.${index + 1}
 
 const most = 200;
 
+/** The numbers of clones follow those of the nodes. */
+export const cloneNumbers: readonly number[] = Array.from({ length: 50 }, (_, place) => most + 1 + place);
+/** The address at which a clone answers the framework. */
+export const controlAddressOfClone = (number: number): string => `10.77.2.${number}`;
+
 /** @throws RangeError for more nodes than there are addresses */
 export function placesOf(names: readonly string[]): Places {
   const size = names.length;
@@ -61,7 +66,7 @@ export function placesOf(names: readonly string[]): Places {
   };
 }
 
-const place = (name: string, number: number): Place => ({
+export const place = (name: string, number: number): Place => ({
   name,
   address: `10.77.0.${number}`,
   mac: macAddressOf(number),

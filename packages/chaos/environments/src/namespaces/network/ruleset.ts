@@ -25,6 +25,7 @@ export function enforcerOf({ rule }: AppliedRule): Enforcer | null {
     case 'packet-duplication':
     case 'packet-reordering':
     case 'packet-corruption':
+    case 'packet-garbling':
       return 'switch';
     default:
       return null;
@@ -49,6 +50,7 @@ export const bridgeBase = (places: Places): readonly string[] => {
     // Before any rule: what is lost later was sent all the same.
     `add chain ${bridgeTable} counting { type filter hook ingress devices = { ${devices} } priority -10 ; }`,
     ...ways.map((way) => `add rule ${bridgeTable} counting ${matching(way, places)} counter name ${trafficName(way)}`),
+    `add chain ${bridgeTable} twins`,
     `add chain ${bridgeTable} sorting`,
     ...sorting.map((rule) => `add rule ${bridgeTable} sorting ${rule}`),
     `add chain ${bridgeTable} leaving { type filter hook ingress devices = { ${devices} } priority 0 ; }`,
@@ -71,28 +73,55 @@ export const returningBase = ({ all }: Places): readonly string[] => [
  * Everything that packets meet as they leave a node, in one change. What is cut comes to no other rule; what nobody stops
  * takes the detour over the packet switch, if any rule of its link acts there.
  * @param before the counters that are there
+ * @param twinPortOf the bridge's end of the way to a node's twin
  */
 export function bridgeChange(
   rules: readonly AppliedRule[],
   isHolding: (rule: AppliedRule) => boolean,
   places: Places,
   before: ReadonlySet<string>,
+  twinPortOf: (node: string) => string | undefined = () => undefined,
 ): { readonly commands: readonly string[]; readonly counters: ReadonlySet<string> } {
   const stopped = onLinks(rules, 'bridge');
   const counters = new Set(stopped.map(counterName));
   const detours = new Map(onLinks(rules, 'switch').map(({ link }) => [`${link.from} ${link.to}`, link]));
   const add = (link: DirectedLink, what: string): string =>
     `add rule ${bridgeTable} leaving ${matching(link, places)} ${what}`;
+  const held = stopped.filter(({ rule }) => isHolding(rule) && rule.twins === undefined);
+  const toTwin = (one: RuleOnLink): string => {
+    const port = one.rule.twins?.includes(one.link.to) ? twinPortOf(one.link.to) : undefined;
+    return add(one.link, `counter name ${counterName(one)} ${port === undefined ? 'drop' : `fwd to ${port}`}`);
+  };
   return {
     counters,
     commands: [
       `flush chain ${bridgeTable} leaving`,
       ...[...counters].filter((name) => !before.has(name)).map((name) => `add counter ${bridgeTable} ${name}`),
-      ...stopped.flatMap((one) => (isHolding(one.rule) ? dropped(one).map((what) => add(one.link, what)) : [])),
+      ...held.flatMap((one) => dropped(one).map((what) => add(one.link, what))),
+      ...stopped.filter(({ rule }) => rule.twins !== undefined).map(toTwin),
+      `flush chain ${bridgeTable} twins`,
+      ...rules.flatMap((rule) => fromTwins(rule, held, places, twinPortOf)),
       ...[...detours.values()].map((link) => add(link, `fwd to ${places.of(link.from).detour}`)),
       ...[...before].filter((name) => !counters.has(name)).map((name) => `delete counter ${bridgeTable} ${name}`),
     ],
   };
+}
+
+/** A twin is not on the bridge, since it has its node's addresses. Its frames reach only the receivers that these rules name. */
+function fromTwins(
+  { twins = [], links }: AppliedRule,
+  held: readonly RuleOnLink[],
+  places: Places,
+  twinPortOf: (node: string) => string | undefined,
+): readonly string[] {
+  const amongTwins = twins.flatMap((from) => twins.filter((to) => to !== from).map((to) => ({ from, to })));
+  return [...links.filter(({ from }) => twins.includes(from)), ...amongTwins].flatMap(({ from, to }) => {
+    const [source, target] = [twinPortOf(from), twins.includes(to) ? twinPortOf(to) : places.of(to).port];
+    const isHeld = held.some(({ link }) => link.from === from && link.to === to);
+    return source === undefined || target === undefined || isHeld
+      ? []
+      : `add rule ${bridgeTable} twins iifname ${source} ether daddr ${places.of(to).mac} fwd to ${target}`;
+  });
 }
 
 const matching = ({ from, to }: DirectedLink, places: Places): string =>

@@ -7,6 +7,7 @@ const vxlanBytes = 8;
 const ethernetBytes = 14;
 const etherType = { ipv4: 0x0800, arp: 0x0806 } as const;
 const tcp = 6;
+const udp = 17;
 const finFlag = 0x01;
 
 export const smallestFrameBytes = vxlanBytes + ethernetBytes;
@@ -69,6 +70,30 @@ export function connectionOf(packet: Uint8Array): number {
   return mixed(mixed(one) + mixed(other)) || 1;
 }
 
+/** The payload of a whole TCP or UDP packet, as a view of the packet. Empty for all else. */
+export function programBytesOf(packet: Uint8Array): Uint8Array {
+  const [ip, start] = [smallestFrameBytes, payloadStart(packet)];
+  const protocol = isIpv4(packet) && (wordAt(packet, ip + 6) & 0x3fff) === 0 ? at(packet, ip + 9) : null;
+  if (protocol !== tcp && protocol !== udp) return packet.subarray(0, 0);
+  const headerBytes = protocol === udp ? 8 : (at(packet, start + 12) >> 4) * 4;
+  return packet.subarray(start + headerBytes, ip + wordAt(packet, ip + 2));
+}
+
+/** Computes the checksum of a TCP or UDP packet anew (RFC 1071). Changes the packet itself. */
+export function renewChecksum(packet: Uint8Array): void {
+  const [ip, start] = [smallestFrameBytes, payloadStart(packet)];
+  const protocol = at(packet, ip + 9);
+  const segment = packet.subarray(start, ip + wordAt(packet, ip + 2));
+  const field = protocol === udp ? 6 : 16;
+  segment.set([0, 0], field);
+  // The pseudo header has both addresses, the protocol and the length.
+  let sum = protocol + segment.length;
+  for (let place = 12; place < 20; place += 2) sum += wordAt(packet, ip + place);
+  for (let place = 0; place < segment.length; place += 2) sum += wordAt(segment, place);
+  const checksum = 0xffff - (sum % 0xffff);
+  segment.set([checksum >> 8, checksum & 0xff], field);
+}
+
 /** Flips one bit. Changes the packet itself. */
 export function flipBit(packet: Uint8Array, place: number, bit: number): void {
   packet[place] = at(packet, place) ^ (1 << bit);
@@ -86,6 +111,7 @@ export function mixed(value: number): number {
 }
 
 const at = (packet: Uint8Array, place: number): number => packet[place] ?? 0;
+const wordAt = (packet: Uint8Array, place: number): number => (at(packet, place) << 8) | at(packet, place + 1);
 const typeOf = (packet: Uint8Array): number => (at(packet, vxlanBytes + 12) << 8) | at(packet, vxlanBytes + 13);
 const isIpv4 = (packet: Uint8Array): boolean =>
   typeOf(packet) === etherType.ipv4 && packet.length >= smallestFrameBytes + 20;

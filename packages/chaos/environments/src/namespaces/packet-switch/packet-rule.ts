@@ -42,7 +42,9 @@ export type PacketRule =
    * One of its bits is flipped. Of the `payload` of IP: the checksum of TCP or UDP sees each such flip, and the packet is as good as
    * lost. Of the whole `frame`, addresses and checksums of Ethernet and IP included: it may go to nobody.
    */
-  | { readonly kind: 'packet-corruption'; readonly share: number; readonly where: 'payload' | 'frame' };
+  | { readonly kind: 'packet-corruption'; readonly share: number; readonly where: 'payload' | 'frame' }
+  /** Its payload is changed, and the checksum with it. */
+  | { readonly kind: 'packet-garbling'; readonly share: number };
 
 export type PacketRuleKind = PacketRule['kind'];
 
@@ -54,6 +56,7 @@ export function packetRuleOf(rule: LinkRule): PacketRule | null {
   switch (rule.kind) {
     case 'cut':
     case 'stall':
+    case 'packet-garbling':
       return rule;
     case 'delay':
       return { ...rule, mayReorder: false };
@@ -111,6 +114,7 @@ const fields: Readonly<Record<PacketRuleKind, Readonly<Record<string, Check>>>> 
   'packet-duplication': { share },
   'packet-reordering': { share, byMs: positive },
   'packet-corruption': { share, where: oneOf('payload', 'frame') },
+  'packet-garbling': { share },
 };
 
 /** @throws RangeError that names the rule, its field, and the value which it cannot have */

@@ -1,5 +1,6 @@
 import { type Draw, drawLatency, drawsOf, drawsOfConnections, strikes, TokenBucket, unharmed } from '@qflow/links';
 import { carriesBytes, connectionOf, flippableFrom, mixed } from './frame.ts';
+import { Garbler } from './garble.ts';
 import type { PacketRule } from './packet-rule.ts';
 
 /** A rule in force, on a set of directions. */
@@ -50,6 +51,7 @@ export class RuleOnPair {
   readonly #salt: number;
   /** `bandwidth` alone has one. */
   readonly #bucket: TokenBucket | null;
+  readonly #garbler = new Garbler();
   readonly #strike = { ...unharmed };
   /** Filled anew for each packet. */
   readonly #decision: Decision = { isLost: false, waitMs: 0, isOutOfOrder: false, isDoubled: false, flippedBit: -1 };
@@ -128,6 +130,8 @@ export class RuleOnPair {
         return decision.waitMs > 0;
       case 'bandwidth':
         return false;
+      case 'packet-garbling':
+        return this.#garbler.garble(packet, rule.share, this.#draw);
       default:
         return this.#strikes(rule, packet, decision);
     }
@@ -146,7 +150,10 @@ export class RuleOnPair {
   }
 }
 
-type StrikingPacketRule = Extract<PacketRule, { readonly kind: `packet-${string}` }>;
+type StrikingPacketRule = Extract<
+  PacketRule,
+  { readonly kind: `packet-${'loss' | 'duplication' | 'reordering' | 'corruption'}` }
+>;
 
 const isCutting = (
   { cutMs, wholeMs }: { readonly cutMs: number; readonly wholeMs: number },

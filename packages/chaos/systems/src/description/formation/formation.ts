@@ -4,10 +4,9 @@
  * `prepare` runs once. Then each command of `initialize` runs for all nodes, before the next one does. The ids are asked for when a command
  * first needs them. So `[ipfs init, ipfs config Peers {peers}]` makes all keys, reads all ids, and then configures each node with the others.
  */
-import { rmSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { mkdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { fillPlaceholders, type PrepareRequest } from '@qflow/core';
-import { unusedIn } from '../../command/deployed.ts';
 import { filledIn, nodeScope } from '../../http/placeholders.ts';
 import { wordsOf } from '../../http/words.ts';
 import type { Command } from '../../presets/preset.ts';
@@ -23,6 +22,7 @@ interface Means {
   /** The servers, each with all of them as its `nodes`. */
   readonly places: readonly NodePlace[];
   readonly run: NonNullable<PrepareRequest['run']>;
+  readonly privateDirectory: string;
   /** The command with the target's variables and directory, and with all placeholders filled for this node. */
   commandOf(words: readonly string[], place: NodePlace): Command;
 }
@@ -44,7 +44,10 @@ export class Formation {
     const { prepare } = this.#keys;
     const { places } = this.#means;
     this.close();
-    if (prepare !== undefined) this.#folder = unusedIn(join(dirname(dirname(places[0]!.data)), 'cluster'));
+    if (prepare !== undefined) {
+      this.#folder = join(this.#means.privateDirectory, 'cluster');
+      mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
+    }
     for (const words of prepare ?? []) await this.#run('prepare', words, places[0]!);
     await this.initialize(places);
   }
@@ -60,6 +63,10 @@ export class Formation {
       await forAll(places, (place) => this.#run(`initialize-${place.name}`, words, place));
     }
     await this.#readIds(places);
+  }
+
+  async renewIdentity(place: NodePlace, copy: string): Promise<void> {
+    for (const words of this.#keys.newIdentity ?? []) await this.#run('new-identity', words, { ...place, data: copy });
   }
 
   /** The folder of `prepare` may hold the keys of all nodes. */

@@ -12,6 +12,8 @@ export const formationKeys = {
   prepare: commandsSchema.optional(),
   /** Runs for each new disk: before the first start of a node, and after a wipe. */
   initialize: commandsSchema.optional(),
+  /** Gives the copy of a node's data in `{data}` new keys, so that it runs as a stranger. */
+  newIdentity: commandsSchema.optional(),
   /** Words that follow `start` on some occasions. */
   extraArguments: z
     .strictObject({
@@ -30,10 +32,10 @@ export const formationKeysIn = (description: FormationKeys): readonly (keyof For
   (Object.keys(formationKeys) as (keyof FormationKeys)[]).filter((key) => description[key] !== undefined);
 
 /** The texts of these keys in which placeholders count, each with the path of its key. */
-export function formationTexts({ peer, id, prepare, initialize, extraArguments = {} }: FormationKeys) {
+export function formationTexts({ peer, id, prepare, initialize, newIdentity, extraArguments = {} }: FormationKeys) {
   const ofOccasions = Object.entries(extraArguments).map(([name, words]) => [`extraArguments.${name}`, words] as const);
-  return [...Object.entries({ peer, id, prepare, initialize }), ...ofOccasions].flatMap(([key, written]) =>
-    written === undefined ? [] : { path: key.split('.'), text: [written].flat(2).join(' ') },
+  return [...Object.entries({ peer, id, prepare, initialize, newIdentity }), ...ofOccasions].flatMap(
+    ([key, written]) => (written === undefined ? [] : { path: key.split('.'), text: [written].flat(2).join(' ') }),
   );
 }
 

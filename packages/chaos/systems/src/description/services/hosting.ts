@@ -88,7 +88,7 @@ export function servicesHosting(written: WrittenSystem, directory: string): Host
       services,
       size: byIndex.length,
       tolerance: () => servers.tolerance,
-      offers: offersOf({ mayLoseDisk: description.mayLoseDisk === true }),
+      offers: offersOf(description),
       refuses: refusalsOf(topology),
       startsWithinMs: Math.max(...timeouts),
       isStartTimeoutDefault: [description, ...byIndex].every((one) => 'url' in one || one.startsWithin === undefined),

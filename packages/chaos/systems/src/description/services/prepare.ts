@@ -73,7 +73,7 @@ export const MOST_PRINTED = 65_536;
 /** Creates the data of the presets, and gives each node a command in which the other services have the addresses of its links. */
 export async function prepareServices(
   deployment: Deployment,
-  { run, linkAddress, tapsCalls }: PrepareRequest,
+  { run, linkAddress, tapsCalls, directory: own = '', privateDirectory = own }: PrepareRequest,
   containers: StoreContainers,
 ): Promise<PreparedTarget & { readonly addresses: Addresses }> {
   if (run === undefined || linkAddress === undefined) throw new Error('Services need --env processes or namespaces');
@@ -88,7 +88,9 @@ export async function prepareServices(
   const formation = new Formation(description, {
     places: servers.map(({ place }) => place),
     run,
-    commandOf: (start, { index }) => commandOf({ start, env: description.env }, overLinks(nodes[index]!)),
+    privateDirectory,
+    commandOf: (start, place) =>
+      commandOf({ start, env: description.env }, overLinks({ ...nodes[place.index]!, place })),
   });
   const filler =
     (place: NodePlace, urlOf: (callee: ServiceNode) => string): Fill =>
@@ -209,6 +211,8 @@ export async function prepareServices(
         }
         command = commandWith(formation.onStart(place));
       },
+      ofRestart: () => commandWith(description.extraArguments?.restart ?? []),
+      renewIdentity: (copy) => formation.renewIdentity(place, copy),
       afterWipe: () => formation.occasions.onWipe(place.index),
       afterExit: async () => formation.occasions.onExit(place.index),
     };

@@ -1,4 +1,4 @@
-import type { Service } from '@qflow/core';
+import { type Service, usualTolerance } from '@qflow/core';
 import { hasStandIn, type Rule } from '@qflow/outside';
 import { presets } from '../../presets/catalogue.ts';
 import { type FormationKeys, formationTexts } from '../formation/schema.ts';
@@ -27,6 +27,7 @@ export interface Processes extends Omit<CommandService, 'start'>, FormationKeys 
   readonly tests?: Pick<CommandService, 'env'> | undefined;
   readonly outside?: readonly Rule[] | undefined;
   readonly tolerates?: number | undefined;
+  readonly byzantine?: boolean | undefined;
 }
 
 /** The server and then the other services, each command with the variables and files that it inherits from the target. */
@@ -113,7 +114,7 @@ export function topologyOf(description: Processes): readonly Service[] {
         name,
         nodes: servers,
         role: 'server',
-        tolerance: tolerates ?? Math.floor((count - 1) / 2),
+        tolerance: tolerates ?? usualTolerance(count, description.byzantine),
         calls,
         hasData,
       };

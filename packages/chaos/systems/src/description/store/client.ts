@@ -1,4 +1,4 @@
-import type { Client, Promises } from '@qflow/core';
+import type { Client, Outcome, Promises } from '@qflow/core';
 import type { Route } from '../../http/in-turn.ts';
 import { transcriptOf } from '../../http/responses.ts';
 import { type SenderOptions, sender } from '../../http/sender.ts';
@@ -6,6 +6,7 @@ import { contextFor } from '../../operations/context.ts';
 import type { Operations } from '../../operations/operations.ts';
 import { changesNothing, perform, staysAtNode } from '../../operations/perform.ts';
 import type { Transcribed } from '../../system/preflight.ts';
+import { isConflictRefused, TRY_CONFLICT } from './conflicts.ts';
 import { Exchanges, type Reading, Unserved } from './exchanges.ts';
 
 interface StoreClientOptions extends SenderOptions, Reading {
@@ -22,7 +23,13 @@ export function storeClient({ operations, promises, ...options }: StoreClientOpt
   return {
     async apply(operation, withinMs): Promise<Transcribed> {
       const http = new Exchanges(staysAtNode(operation, operations) ? toOwn : toAny, options, withinMs);
-      const outcome = await perform(operations, http, operation, context).catch((thrown) => {
+      const performed =
+        operation.f === TRY_CONFLICT
+          ? isConflictRefused(operations as never, http, operation.value).then(
+              (value): Outcome => ({ type: 'ok', value }),
+            )
+          : perform(operations, http, operation, context);
+      const outcome = await performed.catch((thrown) => {
         if (!(thrown instanceof Unserved)) throw thrown;
         return changesNothing(operation) ? { ...thrown.outcome, type: 'fail' as const } : thrown.outcome;
       });

@@ -5,7 +5,14 @@ import { currentValuesIn, isComposite } from '../../http/envelope.ts';
 import type { Answer } from '../../http/exchange.ts';
 import { captured, documentOf, valueAt } from '../../http/fields.ts';
 import { type Filling, fieldsIn, type Step } from '../../http/request-template.ts';
-import { isConflict, isGone, outcomeOfRead, outcomeOfWrite, transcriptOf } from '../../http/responses.ts';
+import {
+  isConflict,
+  isGone,
+  type Mismatch,
+  outcomeOfRead,
+  outcomeOfWrite,
+  transcriptOf,
+} from '../../http/responses.ts';
 import type { Sender, Sent } from '../../http/sender.ts';
 import { holesOfSteps } from '../../http/store-operations.ts';
 import type { Naming } from '../../system/naming.ts';
@@ -32,7 +39,7 @@ export interface Response extends Sent {
 export interface Reading {
   readonly naming: Naming;
   readonly conventions: Conventions;
-  readonly mismatch: string | undefined;
+  readonly mismatch: Mismatch | undefined;
 }
 
 /** The requests of one operation, which share its timeout. Each method throws `Unserved` unless the system has served it. */
@@ -86,8 +93,13 @@ export class Exchanges {
     return this.#outcomeOfWrite(response).type === 'ok' ? response : this.#unserved(response);
   }
 
-  isConflict({ answer }: Response): boolean {
-    return answer.came === 'answer' && isConflict(answer, this.#reading.mismatch);
+  /** @param isConditional the request had a condition, so the lack of a text may tell that it did not hold */
+  isConflict({ answer }: Response, isConditional = false): boolean {
+    const { mismatch } = this.#reading;
+    return (
+      answer.came === 'answer' &&
+      isConflict(answer, isConditional || typeof mismatch === 'string' ? mismatch : undefined)
+    );
   }
 
   /** The one value of the run that a response shows, or null where it says that there is none. */

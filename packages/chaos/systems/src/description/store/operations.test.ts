@@ -3,6 +3,7 @@ import { ABORTED, MISMATCH } from '@qflow/core';
 import { describe, expect, test } from 'vitest';
 import { clientAt, serve } from '../../testing/served.ts';
 import { httpSystem } from '../target.ts';
+import { TRY_CONFLICT } from './conflicts.ts';
 
 type Description = Omit<Parameters<typeof httpSystem>[0], 'nodes'>;
 type Route = (parts: string[], body: string) => number | object | string;
@@ -98,6 +99,16 @@ describe('a transaction', () => {
     expect(second).toMatchObject({ type: 'ok', value: [expect.anything(), ['r', 'x', ['1', '2']]] });
     const write = { value: expect.any(String) };
     expect(batches).toMatchObject([[{ version: 0 }, write], [{ version: 1 }, write], [{ version: 2 }]]);
+  });
+
+  test.each([
+    [200, false],
+    [409, true],
+  ])('whose stale commit gets %i counts as refused: %s', async (status, isRefused) => {
+    const statuses = [200, status];
+    const { apply } = await withBatches(() => statuses.shift());
+
+    expect(await apply(TRY_CONFLICT, undefined, 'transaction')).toMatchObject({ type: 'ok', value: isRefused });
   });
 
   test.each([
@@ -198,6 +209,39 @@ test('content is uploaded as a file, and compared when it comes back', async () 
   expect(await apply('fetch', 'b1/100')).toMatchObject({ type: 'ok', value: 'right' });
   content = content.slice(0, -1);
   expect(await apply('fetch', 'b1/100')).toMatchObject({ type: 'ok', value: 'wrong' });
+});
+
+test.each([
+  [undefined, false],
+  [{ without: 'succeeded' }, true],
+])('with the mismatch %j, a refusal by a missing field is recognised: %s', async (mismatch, isRefused) => {
+  let writes = 0;
+  const { apply } = await clientOf(
+    { mismatch, lock: { acquire: ['POST /lease', 'PUT /lock/{key}'], release: 'DELETE /lock' } },
+    { 'POST lease': () => ({ id: 1 }), 'PUT lock': () => (writes++ === 0 ? { succeeded: true } : {}) },
+  );
+
+  expect(await apply(TRY_CONFLICT, undefined, 'lock')).toMatchObject({ type: 'ok', value: isRefused });
+});
+
+test('a block has its digest, and the keys at paths with a wildcard', async () => {
+  const chain = {
+    block: 'GET /blocks/{height}',
+    digestAt: 'id',
+    accusedAt: 'evidence.*.by',
+    signersAt: 'signers',
+    signer: 'GET /key',
+  };
+  const block = { id: 'd1', evidence: [{ by: 'k4' }, { other: 1 }], signers: ['k1', ''] };
+  const { apply } = await clientOf(
+    { read: 'GET /{key}', write: 'PUT /{key} {value}', chain },
+    { 'GET blocks': ([height]) => (height === '1' ? block : 404) },
+  );
+
+  expect(await apply('block', undefined, 1)).toMatchObject({
+    value: { digest: 'd1', accused: ['k4'], signers: ['k1'] },
+  });
+  expect(await apply('block', undefined, 2)).toMatchObject({ type: 'ok', value: null });
 });
 
 test.each<[Description, RegExp]>([

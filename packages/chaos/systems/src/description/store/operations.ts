@@ -1,4 +1,4 @@
-import { valueAt } from '../../http/fields.ts';
+import { documentOf, textsAt, valueAt } from '../../http/fields.ts';
 import { type Filling, fieldsIn } from '../../http/request-template.ts';
 import type { Requests } from '../../http/requests.ts';
 import { holesOfSteps, type StoreOperations } from '../../http/store-operations.ts';
@@ -11,7 +11,7 @@ type Group<Key extends keyof StoreOperations> = NonNullable<StoreOperations[Key]
 
 /** The operations of a description, in the form in which a module has them. */
 export function operationsOver(requests: Requests): OverHttp {
-  const { read, lock, transaction, queue, counter, ids, events, document, content, slow } = requests;
+  const { read, lock, transaction, queue, counter, ids, events, document, content, slow, chain } = requests;
   return {
     ...(lock && ofLock(lock)),
     ...(transaction && {
@@ -35,6 +35,7 @@ export function operationsOver(requests: Requests): OverHttp {
       title: async (http, key) => http.value(await http.send(document.title, { key })),
     }),
     ...(content && ofContent(content)),
+    ...(chain && ofChain(chain)),
     ...(slow && { slow: (http) => http.send(slow, {}) }),
   };
 }
@@ -45,7 +46,8 @@ const ofLock = ({ acquire, release, tokenAt }: Group<'lock'>): OverHttp => ({
     const given = { key, value: http.naming.value(holder), ...lease };
     const response = await http.send(acquire, given, release);
     // 423 is "Locked".
-    if (http.isConflict(response) || (response.answer.came === 'answer' && response.answer.status === 423)) return null;
+    if (http.isConflict(response, true) || (response.answer.came === 'answer' && response.answer.status === 423))
+      return null;
     const holes = holesOfSteps(release);
     const all = { ...response.filling, ...http.fields(response, fieldsIn('acquire', holes)) };
     // The history keeps the grant, so it has only the fields that the release needs.
@@ -77,6 +79,28 @@ const ofEvents = ({ publish, deliveries, clockAt }: Group<'events'>): OverHttp =
       .map(
         ({ message, item }) => (clockAt ? { message, clock: valueAt(item, clockAt) ?? null } : message) as Delivered,
       ),
+});
+
+const ofChain = ({
+  block,
+  digestAt,
+  accusedAt,
+  signersAt,
+  signer,
+  signerAt,
+}: NonNullable<Requests['chain']>): OverHttp => ({
+  async block(http, height) {
+    const response = await http.send([{ send: block }], { height });
+    const digest = http.field(response, digestAt);
+    if (digest === undefined || digest === '') return null;
+    const document = documentOf(http.success(response).text);
+    return {
+      digest: typeof digest === 'string' ? digest : JSON.stringify(digest),
+      ...(accusedAt && { accused: textsAt(document, accusedAt) }),
+      ...(signersAt && { signers: textsAt(document, signersAt) }),
+    };
+  },
+  ...(signer && { signer: async (http) => http.field(await http.send([{ send: signer }], {}), signerAt) as string }),
 });
 
 /** The hash is the JSON of the fields that `get` takes from the responses of `put`. */

@@ -21,7 +21,7 @@ export async function transactOver(http: Exchanges, described: Described, body: 
   async function commit(text: string | undefined, filling: Filling): Promise<boolean> {
     isCommitting = true;
     const response = await http.send([{ send: { ...described.commit, ...(text && { body: text }) } }], filling);
-    if (http.isConflict(response)) return false;
+    if (http.isConflict(response, true)) return false;
     http.acknowledged(response);
     return true;
   }
