@@ -16,7 +16,8 @@ const ofApplications = ['lives', 'recovers'];
 const makers = { ...library, ...ofSuites } as unknown as Record<string, (options: object) => Check>;
 const exported = ['chaos/checkers/src', 'chaos/suites/src/checks']
   .flatMap((folder) => makersIn(folder, 'Checker'))
-  .flatMap(({ maker }) => makers[maker]?.({}) ?? []);
+  // `asRead` only wraps another check.
+  .flatMap(({ maker }) => (maker === 'asRead' ? [] : (makers[maker]?.({}) ?? [])));
 const onOtherStores = setups
   .filter(({ kind }) => kind !== 'qflow' && kind !== 'application')
   .flatMap((setup) => setup.experiments.map((one) => fitted(one, setup)))

@@ -87,7 +87,7 @@ target:
   document: The requests of [a replicated document](workloads.md#documents).
   content: The requests of [content by its hash](workloads.md#content).
   slow: A [request that occupies a worker](workloads.md#a-slow-request) for a second or more.
-  peer: "[How one peer is written](../stores.md#form-a-cluster) in `{peers}`, `{nodes}`, `{first-node}` and `{peer-args}`."
+  peer: "[How one peer is written](../clusters.md#form-a-cluster) in `{peers}`, `{nodes}`, `{first-node}` and `{peer-args}`."
   id: A command that prints the `{id}` of a node in its last line.
   prepare: Commands that run once for the whole cluster, before the first start. `{cluster}` is their folder.
   initialize: Commands that run for each new disk, before the node starts on it.

@@ -3,11 +3,12 @@ import { code, merged, table } from './markdown.ts';
 import { registry, type Setup, setups } from './setups.ts';
 
 const kinds = [...new Set(setups.map(({ kind }) => kind))];
-const operatorSteps = ['operator-step', 'failover'];
+/** These need a key of the description, so the page tells of them below the tables. */
+const needingKeys = ['operator-step', 'failover', 'old-disk', 'sybils', 'slow-requests'];
 
 export function whatWorksWhereTables(): readonly string[] {
   const faults = registry.faults.names
-    .filter((kind) => !operatorSteps.includes(kind))
+    .filter((kind) => !needingKeys.includes(kind))
     .map((kind) => row(kind, (setup) => examplesOf(kind, setup).every((fault) => isInjectable(fault, setup))));
   return listed(faults);
 }

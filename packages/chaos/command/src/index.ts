@@ -36,11 +36,13 @@ export {
   exhaustCpu,
   fewDescriptors,
   fullDisk,
+  garble,
   holdConnections,
   httpError,
   latency,
   littleMemory,
   loseResponses,
+  oldDisk,
   packetFault,
   packetLoss,
   partition,
@@ -55,9 +57,12 @@ export {
   slow,
   slowDisk,
   stallLinks,
+  sybils,
   terminate,
   truncateResponses,
+  twin,
   wipe,
+  withhold,
 } from '@qflow/core';
 export {
   busySteps,
@@ -72,7 +77,13 @@ export {
   runawaySteps,
   strangers,
 } from '@qflow/plugin';
-export { slowRequests } from '@qflow/suites';
+export {
+  accusesNoHonestNode,
+  bothHalvesSigned,
+  excludesAccused,
+  finalizesOnlyWithQuorum,
+  slowRequests,
+} from '@qflow/suites';
 export { failover, operatorStep } from '@qflow/systems';
 
 // Workloads

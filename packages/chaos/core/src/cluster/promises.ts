@@ -26,7 +26,7 @@ export interface Promises {
   /** Each event carries a Lamport or vector clock that is later than those of its causes. */
   readonly logicalClocks?: boolean | undefined;
   /** Longest time from evidence against a node until no block has its signature any more. */
-  readonly quarantineMs?: number | undefined;
+  readonly exclusionMs?: number | undefined;
   /** Longest time without service after the leader is lost. */
   readonly failoverMs?: number | undefined;
   /** Longest time from the end of a fault until the system serves steadily and has converged. */

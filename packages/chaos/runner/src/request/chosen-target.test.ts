@@ -40,10 +40,10 @@ async function onEtcd(name: string, rate?: number) {
 }
 
 test.each([
-  ['nodes/failure-during-consensus', 'a fault can wait for a log line'],
-  ['network/partition-during-consensus', 'a fault can wait for a log line'],
-  ['nodes/recovery-and-rejoin', 'do not report "vote". It runs on a target that reports'],
-])('%s does not run on a system that reports no steps, and says what would', async (name, remedy) => {
+  ['nodes/failure-during-consensus', 'Add "logLines.consensus"'],
+  ['network/partition-during-consensus', 'Add "logLines.consensus"'],
+  ['byzantine/equivocation', 'Target "etcd" tolerates only crashes. Add "byzantine: true"'],
+])('%s does not run on a system that lacks its key, and says what would', async (name, remedy) => {
   expect(await onEtcd(name)).toContain(remedy);
 });
 

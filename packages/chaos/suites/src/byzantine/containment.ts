@@ -12,11 +12,11 @@ export const containment = byzantineExperiment({
   answeredBy: ['agreement', 'both-halves-signed'],
 
   of(cast) {
-    const { byzantine: nodes, few, rest, stepMs, promises: { quarantineMs } = {} } = cast;
+    const { byzantine: nodes, few, rest, stepMs, promises: { exclusionMs } = {} } = cast;
     const { fault, lastsMs } = equivocating(cast);
     const laterMs = lastsMs + seconds(1);
     return {
-      harmMs: laterMs + Math.max(stepMs, quarantineMs ?? 0) + 500,
+      harmMs: laterMs + Math.max(stepMs, exclusionMs ?? 0) + 500,
       timeline: [
         at(300, fault, { lastsMs }),
         at(laterMs, garble({ nodes, peers: rest }), { lastsMs: stepMs }),
@@ -24,10 +24,10 @@ export const containment = byzantineExperiment({
       ],
       ownChecks: [
         bothHalvesSigned(),
-        ...(quarantineMs === undefined ? [] : [excludesAccused({ withinMs: quarantineMs })]),
+        ...(exclusionMs === undefined ? [] : [excludesAccused({ withinMs: exclusionMs })]),
       ],
       leftOut:
-        quarantineMs === undefined ? [{ what: 'excludes-accused', why: 'promises.quarantine is not stated' }] : [],
+        exclusionMs === undefined ? [{ what: 'excludes-accused', why: 'promises.quarantine is not stated' }] : [],
     };
   },
 });

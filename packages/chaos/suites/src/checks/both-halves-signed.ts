@@ -8,6 +8,7 @@ import { type Checker, type History, inconclusive, isFaultEvent, pass } from '@q
 import type { DirectedLink } from '@qflow/core';
 import { newBlockIn, reportsOf } from './chain.ts';
 
+/** Reads the node events `finalized` and `accusation`, and the divisions of twins. */
 export function bothHalvesSigned(): Checker {
   return {
     name: 'both-halves-signed',

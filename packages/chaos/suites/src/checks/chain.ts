@@ -24,6 +24,7 @@ export function newBlockIn(history: History, fromNs: number, toNs: number, nodes
 /** The faults after which a node may have signed contradictory messages. */
 const contradicting = ['processes.twin', 'disks.restore', 'disks.wipe'];
 
+/** Evidence against a node counts as true once a fault has given it a twin, an old disk or an empty one. */
 export function accusesNoHonestNode(): Checker {
   return {
     name: 'accuses-no-honest-node',
@@ -32,7 +33,7 @@ export function accusesNoHonestNode(): Checker {
     advice:
       'An honest node was accused. Check that it stores each vote before it sends it, and that evidence is verified before a block takes it in.',
     isFinalOnceFailed: true,
-    reads: ['accusation'],
+    reads: ['signer'],
 
     check(history) {
       const faults = history.events.filter(isFaultEvent).filter(({ f }) => contradicting.includes(f));
@@ -51,6 +52,7 @@ export function accusesNoHonestNode(): Checker {
   };
 }
 
+/** Judges the times in which more than `tolerance` nodes are faulty at once. */
 export function finalizesOnlyWithQuorum({ tolerance }: { readonly tolerance: number }): Checker {
   return {
     name: 'finalizes-only-with-quorum',
@@ -78,6 +80,7 @@ export function finalizesOnlyWithQuorum({ tolerance }: { readonly tolerance: num
   };
 }
 
+/** Judges the blocks that become final later than `withinMs` after the first evidence against a node. */
 export function excludesAccused({ withinMs }: { readonly withinMs: number }): Checker {
   return {
     name: 'excludes-accused',
@@ -85,7 +88,7 @@ export function excludesAccused({ withinMs }: { readonly withinMs: number }): Ch
     category: 'safety',
     advice:
       'A node kept its vote after its misbehaviour was proved (promises.quarantine). Check how the application acts on evidence.',
-    reads: ['accusation'],
+    reads: ['signer'],
 
     check(history) {
       const evidence = reportsOf(history, 'accusation');

@@ -27,7 +27,7 @@ export function replacedForGood(onlyInTheEnd = false): Checker {
     // Eventual consistency promises nothing of a replica to which changes are still on their way.
     relaxedTo: ({ consistency }) => replacedForGood(consistency === 'eventual'),
     advice:
-      'An older value won a conflict. Check the rule of conflict resolution: a change has to replace all that its node had seen, whatever the wall clocks say.',
+      'An older value won a conflict, or a replaced one came back (promises.consistency). Check the rule of conflict resolution: a change has to replace all that its node had seen, whatever the wall clocks say.',
 
     check(history) {
       const all = operations(history);

@@ -12,6 +12,8 @@ export function servesDocumentsApart({ atLeast }: ServesDocumentsApartOptions): 
     name: 'serves-documents-apart',
     meaning: 'While the cluster is cut in two, nodes on both sides accept changes to documents.',
     category: 'liveness',
+    advice:
+      'A node refused changes while it was cut off. Check that it acknowledges a change without waiting for its peers.',
 
     check(history) {
       const adds = operations(history).filter(({ f }) => f === 'add');

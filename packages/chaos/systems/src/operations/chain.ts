@@ -4,7 +4,10 @@ import { type Preflight, retry, send } from '../system/preflight.ts';
 
 /** The members that a target gets by the operation `block`. @param hasEvidence its blocks tell of misbehaviour */
 export const withChain = (hasEvidence: boolean) =>
-  ({ hasChain: true, reports: ['finalized', ...(hasEvidence ? ['accusation'] : [])] }) satisfies Partial<Target>;
+  ({
+    hasChain: true,
+    reports: ['finalized', ...(hasEvidence ? ['signer', 'accusation'] : [])],
+  }) satisfies Partial<Target>;
 
 /** Why the first block cannot be read, or null. The preflight has written before, so there is one. */
 export async function whyNoBlock(preflight: Preflight): Promise<string | null> {
@@ -21,7 +24,7 @@ export async function whyNoBlock(preflight: Preflight): Promise<string | null> {
 export const chainWasRead = (): Checker => ({
   name: 'chain-was-read',
   meaning: 'The chain of each honest node was read beyond the end of the faults.',
-  category: 'liveness',
+  category: 'safety',
   advice: 'The chain of a node did not grow, or could not be read. Its heights have to count from 1 without a gap.',
   reads: ['finalized'],
 

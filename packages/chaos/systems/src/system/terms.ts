@@ -65,7 +65,7 @@ export function termsOf(written: z.output<typeof termsSchema>): Terms {
       fencing: promises.fencing,
       broadcast: promises.broadcast,
       logicalClocks: promises.logicalClocks,
-      quarantineMs: promises.quarantine,
+      exclusionMs: promises.quarantine,
       failoverMs: promises.failover,
       withinMs: promises.within,
     },

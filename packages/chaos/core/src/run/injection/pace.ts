@@ -114,7 +114,8 @@ export class PacedClock {
   }
 
   async #sleepUntil(timeMs: number, signal: AbortSignal): Promise<void> {
-    if (timeMs > this.#nowMs) await this.#clock.sleep(timeMs - this.#nowMs, signal);
+    const leftMs = timeMs - this.#nowMs;
+    if (leftMs > 0) await this.#clock.sleep(leftMs, signal);
   }
 
   get #nowMs(): number {

@@ -2,7 +2,7 @@
  * Reads the chain of each honest node, block by block, and writes it into the history as that node's own events.
  *
  * A block becomes an event `finalized` with its height and digest, and each piece of evidence in it an event `accusation`. Blocks name nodes
- * by their keys, so each node is asked for its key before any fault.
+ * by their keys, so each node is asked for its key before any fault: the event `signer`.
  */
 import type { Client } from '../../cluster/client.ts';
 import type { ClusterNode } from '../../cluster/cluster.ts';
@@ -26,7 +26,10 @@ const CATCH_UP_WITHIN_MS = 15_000;
 export async function followChain(stage: Stage): Promise<() => Promise<void>> {
   const { cluster, history, cut, target } = stage;
   const clients = new Map(serversOf(cluster).map((node) => [node, cluster.client(node)]));
-  const names = target.reports?.includes('accusation') ? await namesByKey(clients) : new Map<string, string>();
+  const names = target.reports?.includes('signer') ? await namesByKey(clients) : new Map<string, string>();
+  for (const [key, node] of names) {
+    history.nodeEvent({ node, event: 'signer', value: { key }, honest: true, time: cluster.clock.nowNs() });
+  }
   let endNs = Infinity;
 
   function record({ name: node }: ClusterNode, height: number, { digest, accused = [], signers }: ChainBlock): void {

@@ -14,6 +14,7 @@ import {
   receiverChange,
   receiverTable,
   trafficName,
+  twinsChange,
   waysOf,
 } from './ruleset.ts';
 import { type Shape, shapedIn, shapeOf } from './shaper.ts';
@@ -49,14 +50,10 @@ export function activeRules({ places, bridge, nodes, pidOf }: Namespaces, detour
   const all = (): readonly AppliedRule[] => [...rules.values()];
 
   async function enforceOnBridge(): Promise<void> {
-    const change = bridgeChange(
-      all(),
-      ({ id }) => !whole.has(id),
-      places,
-      bridgeCounters,
-      (node) => clones.twinOf(node)?.port,
-    );
-    await bridge.change(change.commands);
+    const isHolding = ({ id }: AppliedRule): boolean => !whole.has(id);
+    const twinPortOf = (node: string) => clones.twinOf(node)?.port;
+    const change = bridgeChange(all(), isHolding, places, bridgeCounters, twinPortOf);
+    await bridge.change([...change.commands, ...twinsChange(all(), isHolding, places, twinPortOf)]);
     bridgeCounters = change.counters;
   }
 

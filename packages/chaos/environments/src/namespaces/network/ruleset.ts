@@ -99,15 +99,23 @@ export function bridgeChange(
       ...[...counters].filter((name) => !before.has(name)).map((name) => `add counter ${bridgeTable} ${name}`),
       ...held.flatMap((one) => dropped(one).map((what) => add(one.link, what))),
       ...stopped.filter(({ rule }) => rule.twins !== undefined).map(toTwin),
-      `flush chain ${bridgeTable} twins`,
-      ...rules.flatMap((rule) => fromTwins(rule, held, places, twinPortOf)),
       ...[...detours.values()].map((link) => add(link, `fwd to ${places.of(link.from).detour}`)),
       ...[...before].filter((name) => !counters.has(name)).map((name) => `delete counter ${bridgeTable} ${name}`),
     ],
   };
 }
 
-/** A twin is not on the bridge, since it has its node's addresses. Its frames reach only the receivers that these rules name. */
+/** Replaces the rules for the frames of twins. A twin is not on the bridge, since it has its node's addresses, so it reaches nobody else. */
+export function twinsChange(
+  rules: readonly AppliedRule[],
+  isHolding: (rule: AppliedRule) => boolean,
+  places: Places,
+  twinPortOf: (node: string) => string | undefined,
+): readonly string[] {
+  const held = onLinks(rules, 'bridge').filter(({ rule }) => isHolding(rule) && rule.twins === undefined);
+  return [`flush chain ${bridgeTable} twins`, ...rules.flatMap((rule) => fromTwins(rule, held, places, twinPortOf))];
+}
+
 function fromTwins(
   { twins = [], links }: AppliedRule,
   held: readonly RuleOnLink[],

@@ -128,8 +128,12 @@ export class Exchanges {
 
   /** The field at a path of a response, or its whole body. Undefined where the response says that there is nothing. */
   field(response: Response, path = '.'): Json | undefined {
-    if (this.#isEmpty(response)) return undefined;
-    return valueAt(documentOf(this.success(response).text), path) ?? this.#lacks(response, path);
+    const { answer } = response;
+    const found = answer.came === 'answer' ? valueAt(documentOf(answer.text), path) : undefined;
+    // The text of `nothing` may stand in every response, as where a system only leaves its value out.
+    if (this.#isEmpty(response) && (path === '.' || found === undefined)) return undefined;
+    this.success(response);
+    return found ?? this.#lacks(response, path);
   }
 
   /** The values of placeholders such as `session.id` in a response. */

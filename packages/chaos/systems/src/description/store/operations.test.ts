@@ -184,6 +184,7 @@ test('a counter and ids are read from their fields, and a missing field is no re
     {
       counter: { increment: 'POST /sum/{key}/{value}', count: 'GET /sum/{key}', countAt: 'data.sum' },
       ids: { generate: 'POST /ids', idAt: 'id' },
+      nothing: 'data',
     },
     { 'GET sum': () => ({ data: { sum: 12 } }), 'POST ids': () => ({ uuid: 'a' }) },
   );
