@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -25,10 +25,10 @@ import { createServer } from 'node:http';
 import * as net from 'node:net';
 const [host, port, peerPort, data, peers] = process.argv.slice(2);
 const LINE = 'abcdefghijklmnopqrstuvwxyz\\n';
-if (!existsSync(data + '/key')) writeFileSync(data + '/key', String(process.pid));
+if (!existsSync(data + '/key')) writeFileSync(data + '/key', crypto.randomUUID());
 appendFileSync(data + '/ticks', '');
 const ticks = readFileSync(data + '/ticks').length;
-appendFileSync('starts', JSON.stringify({ host, pid: process.pid, key: readFileSync(data + '/key', 'utf8'), ticks }) + '\\n');
+appendFileSync('starts', JSON.stringify({ host, key: readFileSync(data + '/key', 'utf8'), ticks }) + '\\n');
 mkdirSync('values', { recursive: true });
 setInterval(() => {
   appendFileSync(data + '/ticks', '.');
@@ -79,10 +79,11 @@ async function run(...given: Parameters<typeof start>) {
   return { ...started, result: result!, output: text };
 }
 
-function isAlive(pid: number): boolean {
-  const stat = `/proc/${pid}/stat`;
-  return existsSync(stat) && !/\) Z /.test(readFileSync(stat, 'utf8'));
-}
+/** The processes whose data lies below this folder. */
+const processesOf = (cwd: string): readonly string[] =>
+  spawnSync('pgrep', ['-f', `store.mjs .*${cwd}`], { encoding: 'utf8' })
+    .stdout.split('\n')
+    .filter(Boolean);
 
 const noNamespaces = await namespaces().unfit({
   ...fakeTarget,
@@ -138,15 +139,13 @@ describe('a described system', unless(noNamespaces), () => {
   });
 
   test.each(['SIGINT', 'SIGKILL'] as const)('%s leaves no twin and no copy of a key', async (signal) => {
-    const { child, linesOf, copies } = start(described, [{ for: '60s', nodes: ['n4'], fault: 'twin' }]);
-    const hasTwin = () => linesOf('starts').some(({ key, pid }) => key !== String(pid));
-    await vi.waitUntil(hasTwin, { timeout: 60_000 });
-    expect(copies()).toHaveLength(1);
+    const { child, cwd, copies } = start(described, [{ for: '60s', nodes: ['n4'], fault: 'twin' }]);
+    await vi.waitUntil(() => copies().length === 1 && processesOf(cwd).length > 4, { timeout: 60_000 });
 
     child.kill(signal);
     await once(child, 'exit');
 
-    const left = () => [...copies(), ...linesOf('starts').filter(({ pid }) => isAlive(pid))];
+    const left = () => [...copies(), ...processesOf(cwd)];
     await expect.poll(left, { timeout: 60_000 }).toEqual([]);
   });
 });

@@ -131,6 +131,7 @@ test.each([
   const { output } = run(['run', 'resources/thread-pool-exhaustion', '--env', 'processes'], {
     slow: 'GET /slow',
     env: { WORKERS: workers },
+    promises: { within: '8s' },
   });
 
   expect(output).toMatch(expected);

@@ -116,10 +116,21 @@ const inside = (holder: ProcessIdentity, pid: number, { executable, arguments: w
   ],
 });
 
-/** The directory is entered after the namespace, or the program could work beneath a mount. */
+/**
+ * The directory is entered after the namespace, or the program could work beneath a mount. A clone also gets process ids of its own:
+ * a lock file in its copy names the original, and has to look stale.
+ */
 function withMountsOf(pid: number, { executable, arguments: words }: Program, directory = '.'): Program {
   const [nsenter, unshare] = ['nsenter', 'unshare'].map((name) => findProgram(name, systemPath()) ?? name);
-  const entered = [`--mount=/proc/${pid}/ns/mnt`, '--', unshare!, `--wd=${resolve(directory)}`];
+  const entered = [
+    `--mount=/proc/${pid}/ns/mnt`,
+    '--',
+    unshare!,
+    '--pid',
+    '--kill-child',
+    '--mount-proc',
+    `--wd=${resolve(directory)}`,
+  ];
   return { executable: nsenter!, arguments: [...entered, '--', executable, ...words] };
 }
 

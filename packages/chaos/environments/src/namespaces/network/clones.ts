@@ -35,6 +35,8 @@ export class Clones {
     const [model, own] = [places.nodes[request.index]!, place('clone', number)];
     const holder = await spawnInNewNetwork(['unshare', '--mount', '--', 'nft', '-i'], ['pipe', 'pipe', 'pipe']);
     const session = await nftSession(holder);
+    // Only its first answer shows that the mount namespace is there.
+    await session.change([]);
     const { pid } = session;
 
     await run([
