@@ -165,6 +165,15 @@ describe("Qflow's processes", unless(noNamespaces), () => {
     expect(result.verdict, output).toBe('pass');
   });
 
+  test('survive an old disk, and garbled and withheld traffic', async () => {
+    const faults = ['old-disk', 'garble', 'withhold'];
+    const timeline = faults.map((fault, place) => ({ at: `${2 * place + 1}s`, for: '1s', nodes: ['n4'], fault }));
+
+    const { result, output } = await run(undefined, timeline, { checks: ['agreement', 'linearizable'] });
+
+    expect(result.verdict, output).toBe('pass');
+  });
+
   test('fork under two twins, and the report draws that', async () => {
     const timeline = [{ for: '6s', nodes: ['n3', 'n4'], fault: 'twin' }];
 

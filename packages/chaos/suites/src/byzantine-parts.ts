@@ -25,12 +25,14 @@ export interface Cast extends Pick<Subject, 'tolerance' | 'promises'> {
 
 function castOf({ nodes, tolerance, promises }: Pick<Subject, 'nodes' | 'tolerance' | 'promises'>): Cast {
   const names = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
+  // A system may claim more than a third. The experiments then show the fork.
+  const count = Math.min(tolerance, (nodes - tolerance) >> 1);
   return {
     tolerance,
     promises,
     byzantine: { names: names.slice(-tolerance) },
-    few: names.slice(0, tolerance),
-    rest: names.slice(tolerance, -tolerance),
+    few: names.slice(0, count),
+    rest: names.slice(count, -tolerance),
     stepMs: Math.max(seconds(6), promises?.failoverMs ?? 0),
   };
 }
@@ -70,8 +72,10 @@ export function byzantineExperiment({ of, beyondTolerance: why, needsNoChain, ..
     fittedTo({ name, toleratesByzantine, hasChain, nodes, tolerance, promises }) {
       if (!toleratesByzantine)
         return { notPromised: `Target "${name}" tolerates only crashes.`, missingKey: 'byzantine: true' };
-      if (tolerance === 0 || nodes <= 2 * tolerance)
-        return { notPromised: `It needs 3f + 1 nodes, and target "${name}" has ${nodes} with f = ${tolerance}.` };
+      if (tolerance === 0 || nodes < tolerance + 2)
+        return {
+          notPromised: `It needs a Byzantine node and two honest ones, and target "${name}" tolerates ${tolerance} of ${nodes}.`,
+        };
       if (!hasChain && !needsNoChain)
         return { notPromised: `It compares chains, and target "${name}" shows none.`, missingKey: 'chain' };
       return partsFor({ nodes, tolerance, promises });

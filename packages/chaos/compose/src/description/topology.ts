@@ -1,4 +1,4 @@
-import { CLIENTS, type ComposeProject, type DirectedLink, type Service } from '@qflow/core';
+import { CLIENTS, type ComposeProject, type DirectedLink, type Service, usualTolerance } from '@qflow/core';
 import { WrongSetting } from '@qflow/systems';
 import { type Model, replicasOf, restartPolicyOf, tmpfsOf } from './model.ts';
 import { isStore, mentionsOf, networksOf, rolesOf } from './roles.ts';
@@ -21,7 +21,13 @@ export interface Part extends Service {
 export function partsOf(
   model: Model,
   jobs: readonly string[],
-  { entry, tolerates, services: stated = {}, compose }: Pick<ComposeDescription, 'entry'> & Partial<ComposeDescription>,
+  {
+    entry,
+    tolerates,
+    byzantine,
+    services: stated = {},
+    compose,
+  }: Pick<ComposeDescription, 'entry'> & Partial<ComposeDescription>,
   observed: readonly DirectedLink[] = [],
 ): readonly Part[] {
   const running = Object.keys(model.services).filter(
@@ -75,7 +81,7 @@ export function partsOf(
   }
 
   const servers = part(entries, (name) => entry.find(({ service }) => service === name)!.port);
-  const tolerance = tolerates ?? Math.floor((servers.nodes.length - 1) / 2);
+  const tolerance = tolerates ?? usualTolerance(servers.nodes.length, byzantine);
   if (tolerance > servers.nodes.length)
     throw new WrongSetting(['tolerates'], `must be at most the ${servers.nodes.length} entry containers`);
   return [

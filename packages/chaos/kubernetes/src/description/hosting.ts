@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import type { HostingKind } from '@qflow/systems';
+import { type HostingKind, WrongSetting } from '@qflow/systems';
 import { discover, type KubernetesOptions } from '../environment/discover.ts';
 import { restartMetrics } from '../environment/metrics.ts';
 import { Site } from '../environment/site.ts';
@@ -10,11 +10,17 @@ import { type Description, descriptionSchema } from './schema.ts';
 const STARTS_WITHIN_MS = 90_000;
 
 export function optionsOf(
-  description: Pick<Description, 'kubernetes' | 'entry' | 'tolerates' | 'tls'>,
+  description: Pick<Description, 'kubernetes' | 'entry' | 'tolerates' | 'byzantine' | 'tls'>,
   base: string,
   image: string | undefined,
 ): KubernetesOptions {
   const { kubernetes, entry, tolerates, tls } = description;
+  if (description.byzantine && tolerates === undefined) {
+    throw new WrongSetting(
+      ['byzantine'],
+      'needs "tolerates" beside it, since the default for pods is meant for crashes',
+    );
+  }
   const [service = '', port = ''] = entry.split(':');
   return {
     ...kubernetes,
