@@ -1,7 +1,17 @@
 import { agreement, completedOperations } from '@qflow/checkers';
-import { at, crash, damageLog, type Experiment, experiment, register, seconds, type Target, wipe } from '@qflow/core';
+import {
+  at,
+  broadcast,
+  crash,
+  damageLog,
+  type Experiment,
+  experiment,
+  register,
+  seconds,
+  type Target,
+  wipe,
+} from '@qflow/core';
 import { simulation } from '@qflow/environments';
-import { broadcast } from '@qflow/plugin';
 import { qflow } from '@qflow/targets';
 import { expect, test } from 'vitest';
 import { runOnce } from './detection/run.ts';

@@ -1,7 +1,7 @@
 import type { HistoryEvent } from '@qflow/checkers';
-import { experiment } from '@qflow/core';
+import { blocks, documents, experiment } from '@qflow/core';
 import { simulation } from '@qflow/environments';
-import { anythingAtOnce, blocks, documents, everything } from '@qflow/plugin';
+import { anythingAtOnce, everything } from '@qflow/plugin';
 import { qflow } from '@qflow/targets';
 import { expect, test } from 'vitest';
 import { runOnce } from './detection/run.ts';
