@@ -96,6 +96,8 @@ const examples = readdirSync(join(root, 'examples'), { withFileTypes: true })
   .flatMap(([name, script]) => [`npm run ${name}`, script]);
 const isRunElsewhere = (command: string): boolean =>
   examples.includes(command) ||
+  // tests/clusters/ runs it on CometBFT.
+  command.includes(' two-twins.yaml ') ||
   /^(npm (ci|test|pack|run (build|test:all|bench -- .+))|(npm|pip|uv tool) install .+)$/.test(command);
 
 /** The words that `qflow-chaos` gets; npm's scripts lead to it. */
